@@ -4,11 +4,11 @@
  *
  *   npm run compare -- [--hosts 3] [--resources 100] [--rounds 1] [--only pacemaker|pacemaker-ts]
  *   npm run compare -- --outages [--rounds 9] [--only pacemaker|pacemaker-ts|early-monitor]
- *   npm run compare -- --small [--rest 60] [--release 0.4.0]
+ *   npm run compare -- --small [--rest 60] [--release VERSION]
  *
  * The processor time of a start and of small changes, without Pacemaker. `--release` adds a column for that release:
  *
- *   npm run compare -- --costs [--hosts 3] [--resources 100] [--rounds 1] [--release 0.4.0]
+ *   npm run compare -- --costs [--hosts 3] [--resources 100] [--rounds 1] [--release VERSION]
  *
  * The recoveries of the demo cluster need no root, and Pacemaker has no such cluster:
  *
@@ -19,7 +19,7 @@ import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findObstacle, Hosts } from '../test/lab/hosts.ts';
 import { buildPresentPackage, sharePackage } from '../test/lab/lab-test.ts';
-import { buildReleasedPackage, RELEASES } from '../test/lab/releases.ts';
+import { buildReleasedPackage, PREVIOUS } from '../test/lab/releases.ts';
 import { measureDemo } from './demo-workload.ts';
 import { type Figures, LabWorkload } from './lab-workload.ts';
 import { median } from './median.ts';
@@ -43,8 +43,8 @@ const { values } = parseArgs({
 
 if ([values.demo, values.outages, values.small, values.costs].filter(Boolean).length > 1)
   throw new Error('--demo, --outages, --small and --costs exclude each other');
-if (values.release !== undefined && (values.demo || !(values.release in RELEASES)))
-  throw new Error('--release needs a released version, and lab hosts');
+if (values.release !== undefined && (values.demo || values.release !== PREVIOUS.version))
+  throw new Error('--release needs the version of the release before, and lab hosts');
 /** The rounds of a fault share one cluster. */
 const repeatsFaults = values.outages || values.demo;
 
@@ -92,7 +92,7 @@ async function measure(manager: string): Promise<readonly Figures[]> {
   const hosts = await Hosts.start(hostCount);
   try {
     if (manager === values.release)
-      await hosts.executeOnAll(`dpkg -i ${sharePackage(hosts, buildReleasedPackage(manager))}`);
+      await hosts.executeOnAll(`dpkg -i ${sharePackage(hosts, buildReleasedPackage(PREVIOUS))}`);
     else if (manager !== 'pacemaker') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     else if (!(await hosts.succeeds('node1', 'test -x /usr/lib/pacemaker/pacemaker-controld')))
       throw new Error("Debian's package pacemaker is not installed: add --only pacemaker-ts");

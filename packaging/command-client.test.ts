@@ -144,21 +144,37 @@ test("only people's queries give up on a slow pacemakerd, and start a process", 
   ),
 );
 
-test('a command whose client has ended while pacemakerd hung begins no write', { skip }, async () => {
-  const outcome = Promise.withResolvers<string>();
-  const run: RunCommand = (_, announce) => {
-    try {
-      announce('once');
-      outcome.resolve('written');
-    } catch {
-      outcome.resolve('not written');
-    }
-    return undefined;
+test('a command whose client has ended while pacemakerd hung does not begin', { skip }, async () => {
+  const begun: string[] = [];
+  const run: RunCommand = async ({ args }) => {
+    begun.push(...args);
+    return { output: [], exitStatus: 0 };
   };
   await withListener(run, async () => {
     // This call blocks the event loop of the listener.
-    spawnSync(client, ['-B'], { timeout: 1000 });
-    assert.equal(await outcome.promise, 'not written');
+    spawnSync(client, ['abandoned'], { timeout: 1000 });
+    await runClient(['awaited']);
+    assert.deepEqual(begun, ['awaited']);
+  });
+});
+
+test('a running command notices the end of its client, and then begins no write', { skip }, async () => {
+  const call = Promise.withResolvers<Parameters<RunCommand>>();
+  const end = Promise.withResolvers<undefined>();
+  const run: RunCommand = (...parameters) => {
+    call.resolve(parameters);
+    return end.promise;
+  };
+  await withListener(run, async () => {
+    const child = spawn(client, ['-B']);
+    const [command, announce] = await call.promise;
+    assert.equal(command.hasClientEnded(), false);
+
+    child.kill();
+    await once(child, 'close');
+    assert.throws(() => announce('once'), /the client has ended/);
+    assert.equal(command.hasClientEnded(), true);
+    end.resolve(undefined);
   });
 });
 

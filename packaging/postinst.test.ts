@@ -7,20 +7,18 @@ import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const SCRIPT = readFileSync(new URL('deb/postinst', import.meta.url), 'utf8');
 
-function upgrade(context: TestContext, { moduleStatus = 0, oldVersion = '0.7.0' }): string {
+function upgrade(context: TestContext, { moduleStatus = 0 }): string {
   const folder = createTestFolder(context);
   const write = (name: string, code: string): void =>
     writeFileSync(`${folder}/${name}`, `#!/bin/sh\n${code}\n`, { mode: 0o755 });
   for (const name of ['link-shell', 'cp', 'rm', 'systemctl', 'deb-systemd-invoke']) write(name, '');
   write('selinux-module', `echo "module $1"; exit ${moduleStatus}`);
   write('service-control', 'echo reload');
-  write('dpkg', '[ "$2" != 0.7.0 ] && [ "$3 $4" = "lt-nl 0.7~" ]');
-  write('launch', 'echo "$1"');
   const script = SCRIPT.replace(
-    /\/run\/systemd\/system|\/usr\/sbin|\/usr\/lib\/pacemaker-ts\/(?:scripts|bin)/g,
+    /\/run\/systemd\/system|\/usr\/sbin|\/usr\/lib\/pacemaker-ts\/scripts/g,
     folder,
   );
-  return execFileSync('/bin/sh', ['-c', script, 'postinst', 'configure', oldVersion], {
+  return execFileSync('/bin/sh', ['-c', script, 'postinst', 'configure', '0.8.0'], {
     env: { PATH: folder },
     encoding: 'utf8',
   });
@@ -32,8 +30,4 @@ test('an upgrade labels the files before the reload', context => {
 
 test('without the labels, the old pacemakerd continues', context => {
   assert.equal(upgrade(context, { moduleStatus: 1 }), 'module install\n');
-});
-
-test('an upgrade from 0.6.0 ends with the notice on undeclared units', context => {
-  assert.equal(upgrade(context, { oldVersion: '0.6.0' }), 'module install\nreload\nupgrade-notice\n');
 });

@@ -124,9 +124,6 @@ if [ $1 = 0 ]; then
   ${SELINUX_MODULE} remove || :
 fi
 
-%triggerpostun -- ${ROLES.cluster.name} < 0.7
-${PROGRAM_FOLDER}/bin/launch upgrade-notice || :
-
 %postun
 ${RELOAD_UNITS}`;
 

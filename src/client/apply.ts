@@ -4,7 +4,8 @@ import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { Application } from '../planning/apply/application.ts';
 import type { Risk, RiskKind } from '../planning/risks/risk.ts';
 import type { ProcedureClient } from './procedure.ts';
-import { describeRefusal, writeAfterStops } from './stop-before-deletion.ts';
+import { describeRefusal } from './stop-before-deletion.ts';
+import { writeChange } from './write-change.ts';
 
 export interface ApplyRequest {
   /** Plans the application for a CIB, with the findings of the schema and of the agents. */
@@ -41,7 +42,7 @@ export async function applyFile(
     if (client.isInterrupted()) return { ...outcome, failure: 'interrupted' };
     if (attempt > MAX_ATTEMPTS)
       return { ...outcome, failure: 'other clients keep changing the configuration' };
-    const reply = await writeAfterStops(client, write, stops);
+    const reply = await writeChange(client, write, stops);
     if (reply.ok) return { ...outcome, changed: differs, provisional: reply.provisional };
     if (reply.refusal !== 'old-data') return { ...outcome, failure: describeRefusal(reply) };
   }

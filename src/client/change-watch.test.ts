@@ -58,6 +58,6 @@ test('the report of the downtimes waits only while the recorder holds results ba
   assert.equal(
     await measureWait(async () => ({ ok: true, output: element('events') })),
     1000,
-    'release 0.4.0',
+    'a recorder that never completes',
   );
 });

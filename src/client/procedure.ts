@@ -6,6 +6,7 @@ import { isAppliedWrite } from '../core/messages/applied-write.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { decodeEvents } from '../core/messages/recorder.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute } from '../core/xml/element.ts';
 import { formatProcedure } from '../planning/procedure-run.ts';
 import type { Write } from '../planning/procedures/aftermath.ts';
@@ -17,6 +18,7 @@ import {
   type MoveQuestion,
 } from '../planning/procedures/procedure.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
+import { listNodesToCheck } from '../planning/procedures/stray-copies.ts';
 import { withMark } from './procedure-mark.ts';
 import {
   DEFAULT_TIMEOUT_MS,
@@ -51,7 +53,10 @@ export async function runProcedure(
   request: ProcedureRequest,
   { timeoutMs = DEFAULT_TIMEOUT_MS, watchMs }: Partial<Omit<MoveGoal, 'request'>> = {},
 ): Promise<ProcedureResult> {
-  const clockOffset = (await client.readInput()).now - client.elapsedMs();
+  const input = await client.readInput();
+  const clockOffset = input.now - client.elapsedMs();
+  await checkTargets(client, input, request);
+
   const mark = {
     command: formatProcedure(request),
     request: client.request,
@@ -77,6 +82,17 @@ export async function runProcedure(
   // The further lines of a drain name services that may be interrupted right now.
   const hasCautions = request.kind === 'drain' && result.lines.length > 1;
   return hasCautions && downtimes?.length === 0 ? result : { ...result, downtimes };
+}
+
+/** Renews the findings by which a switchover refuses a target. Without a result it goes on: the start there stops a stray copy, too. */
+async function checkTargets(
+  client: ProcedureClient,
+  input: ScheduleInput,
+  request: ProcedureRequest,
+): Promise<void> {
+  if (request.kind !== 'switchover' || request.isForced) return;
+  const nodes = listNodesToCheck(readClusterStatus(input), request);
+  await Promise.all(nodes.map(node => client.request({ kind: 'check', node })));
 }
 
 export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<ScheduleInput, MoveAction> {
@@ -123,7 +139,7 @@ export async function queryEvents(
 
 const MAX_RECORDER_DELAY_MS = 1000;
 
-/** The recorder collects results for a moment before it adds them. Releases up to 0.4.0 do not report whether it has any. */
+/** The recorder collects results for a moment before it adds them. */
 async function waitForRecorder(client: ProcedureClient): Promise<void> {
   for (
     const end = client.elapsedMs() + MAX_RECORDER_DELAY_MS;

@@ -25,12 +25,14 @@ export const refusalExitCode = (refusal: Refusal): ExitCode => REFUSALS[refusal]
 
 /**
  * Pacemaker's error message for a refusal, printed after `Error performing operation:`. Pacemaker has none that fits
- * `failed`: the message of the reply, if it has one, is printed instead. For an invalid request, a timeout or an unknown outcome it is added.
+ * `failed`: the message of the reply, if it has one, is printed instead, as is a denial with its reason.
+ * For an invalid request, a timeout or an unknown outcome it is added.
  */
 export function refusalMessage(refusal: Refusal, message = ''): string {
   const [, text] = REFUSALS[refusal];
   if (message === '' || message === text) return text;
   if (refusal === 'failed') return message;
+  if (refusal === 'denied' && message.startsWith(text)) return message;
   const isOutcomeUnknown = message === UNKNOWN_OUTCOME || message === FAILED_REPETITION;
   return refusal === 'invalid' || refusal === 'timeout' || isOutcomeUnknown ? `${text} (${message})` : text;
 }

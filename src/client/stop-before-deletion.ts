@@ -6,7 +6,7 @@ import { applyPatchset, requireConfiguration } from '../core/cib/patchset/apply.
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
-import { attribute, element, type XmlElement } from '../core/xml/element.ts';
+import { element, type XmlElement } from '../core/xml/element.ts';
 import {
   type Deletion,
   type DeletionAction,
@@ -51,13 +51,11 @@ export async function writeAfterStops(
     compare(stopping, mergeDeletion(stopping, deletion) ?? after),
   );
   const isDenied = !steps.ok && steps.refusal === 'denied';
-  const canShield = !isDenied && attribute(verdict.output ?? before, 'shields') === 'true';
-  if (canShield || stops.shielded.length === 0) return runDeletion(client, write, deletion);
+  if (!isDenied || stops.shielded.length === 0) return runDeletion(client, write, deletion);
   // A single stop needs no order.
   if (stops.stopped.length + stops.affected.length === 1) return client.request(write);
-  const cause = isDenied ? 'the permission to change their meta attributes' : 'this release on all nodes';
-  const message = `the stop of ${formatList(stops.stopped)} would interrupt ${formatList(stops.shielded)}; to avoid that, the deletion needs ${cause}. Nothing was deleted; delete one resource at a time, the last one first`;
-  return { ok: false, refusal: isDenied ? 'denied' : 'failed', message, isAborted: true };
+  const message = `the stop of ${formatList(stops.stopped)} would interrupt ${formatList(stops.shielded)}; to avoid that, the deletion needs the permission to change their meta attributes. Nothing was deleted; delete one resource at a time, the last one first`;
+  return { ok: false, refusal: 'denied', message, isAborted: true };
 }
 
 async function runDeletion(

@@ -25,7 +25,7 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -c, --cib NAME       use the shadow CIB NAME
   -H, --host FOLDER    connect to the node whose files are in FOLDER, or to one of several nodes there
   -D, --display TYPE   style of the printed configuration: plain, color, color-always or uppercase
-  -F, --force          skip confirmations and ignore warnings
+  -F, --force          skip confirmations, and override warnings and refusals
   -n, --no             answer all confirmations with no
   -p, --plan           show what the command would start, stop and move, and change nothing
       --token TOKEN    commit the change only if --plan would still print this token; both can also end a command

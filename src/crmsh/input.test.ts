@@ -8,7 +8,7 @@ import { runPipe, runScript } from './shell/interactive.ts';
 
 const WAYS = ['load', 'script', 'pipe'] as const;
 
-/** Returns the configuration on one line, or the errors. */
+/** Returns the configuration on one line, without the monitor that a command adds, or the errors. */
 async function read(context: TestContext, way: string, content: string | Buffer): Promise<string> {
   const { file, crm, createShell, takeErrors, takeOutput } = createBench(context);
   const bytes = Buffer.from(content);
@@ -25,7 +25,7 @@ async function read(context: TestContext, way: string, content: string | Buffer)
       : await (way === 'script' ? runScript(shell, `${file}.crm`) : runPipe(shell, splitIntoChunks()));
   if (!ok) return takeErrors().replaceAll(`${file}.crm`, 'FILE');
   await crm('configure', 'show');
-  return takeOutput().replaceAll(' \\\n\t', ' ').trim();
+  return takeOutput().replaceAll(' \\\n\t', ' ').replace(' op monitor interval=10s', '').trim();
 }
 
 const WEB = 'primitive web ocf:pacemaker:Dummy';

@@ -126,8 +126,10 @@ order o a c
   assert.equal(
     takeOutput(),
     `node n1
-primitive b Dummy
-primitive c Dummy
+primitive b Dummy \\
+	op monitor interval=10s
+primitive c Dummy \\
+	op monitor interval=10s
 group g b
 colocation k inf: c b
 location l g inf: n1
@@ -147,9 +149,11 @@ test('start and stop set the target role of a resource or, for a cloned resource
   assert.ok(await crm('configure', 'show'));
   assert.equal(
     takeOutput(),
-    `primitive a Dummy
+    `primitive a Dummy \\
+	op monitor interval=10s
 primitive b Dummy \\
-	meta target-role=Stopped
+	meta target-role=Stopped \\
+	op monitor interval=10s
 clone c a \\
 	meta target-role=Stopped
 `,
@@ -182,7 +186,7 @@ test('commands can be abbreviated, and completion includes resources and options
   const { crm, takeOutput, createShell } = createBench(context);
   assert.ok(await crm('cfg', 'prim', 'address', 'Dummy'));
   assert.ok(await crm('conf', 'show', 'address'));
-  assert.equal(takeOutput(), 'primitive address Dummy\n');
+  assert.equal(takeOutput(), 'primitive address Dummy \\\n\top monitor interval=10s\n');
   const shell = createShell();
   assert.deepEqual(await completeLine(shell, 'reso'), [['resource '], 'reso']);
   assert.deepEqual(await completeLine(shell, 'resource st'), [['start ', 'status ', 'stop '], 'st']);

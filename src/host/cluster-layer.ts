@@ -30,6 +30,8 @@ export interface NodeHandlers extends ClusterHandlers {
   readonly quorumRules: (text: string | undefined) => void;
   readonly deviceVote: (isMissing: boolean) => void;
   readonly downLinks: (links: readonly DownLink[]) => void;
+  /** See the event `delivery`. */
+  readonly delivery: (isStalled: boolean) => void;
   /** The names that the CIB has for the ids of nodes. */
   readonly listKnownNames: () => NamesById;
   /** The host has become another node. `pacemakerd` must start again. */

@@ -4,17 +4,21 @@ import { randomInt } from 'node:crypto';
 import { basename } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import { Random } from '../core/base/random.ts';
+import { findLimit } from '../core/cib/access/permissions.ts';
 import { listClusterNodes } from '../core/cib/cluster-nodes.ts';
 import { formatIncarnation } from '../core/cib/incarnations.ts';
 import type {
   ExitOutcome,
+  HostProperties,
   SupervisorEffect,
   SupervisorEnv,
   SupervisorEvent,
 } from '../core/daemons/contract.ts';
 import { hideMissingDc } from '../core/daemons/controller/crash-loop.ts';
 import { hasCurrentStatus } from '../core/daemons/controller/current-status.ts';
+import { owesPowerOn } from '../core/daemons/fencer/power-on.ts';
 import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.ts';
+import { POWER_ON_WAIT } from '../core/daemons/supervisor/delayed-stop.ts';
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
 import { classifyRepetition, type Repetition } from '../core/messages/repeatable.ts';
@@ -23,6 +27,7 @@ import { waitForDisks } from '../system/blocking-queue.ts';
 import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
+import { createGroupSwitch } from './corosync/access.ts';
 import { NewerFormatError } from './disk/cib-folder.ts';
 import { recordInternalErrors } from './error-record.ts';
 import { EventStore } from './event-store.ts';
@@ -99,6 +104,7 @@ export class Pacemakerd {
   readonly #pendingStores: StoreCib[] = [];
   readonly #measureClockOffset = createClockOffsetMeter();
   #waitTimer: NodeJS.Timeout | undefined;
+  #quorumRules: HostProperties['quorumRules'];
   #hasHadMembership = false;
   #isSbdOverdue = false;
   #isShuttingDown = false;
@@ -128,6 +134,7 @@ export class Pacemakerd {
           incarnation,
           clusterInfrastructure: infrastructure,
           clusterName: cluster.name,
+          quorumRules: this.#quorumRules,
           watchdogTimeout,
           zoneOffset,
           clockOffset: this.#measureClockOffset(),
@@ -198,15 +205,20 @@ export class Pacemakerd {
   #joinCluster(): void {
     const { cluster } = this.#options;
     this.#watchWaits();
+    this.#watchLimit();
     watchPauses(duration => this.#loop.post({ kind: 'paused', duration }));
     this.#clusterLayer = cluster.join({
       membership: membership => {
         this.#hasHadMembership = true;
         this.#loop.post({ kind: 'membership', ...membership });
       },
-      quorumRules: text => this.#loop.post({ kind: 'quorum-rules', text }),
+      quorumRules: text => {
+        this.#quorumRules = { text };
+        this.#loop.post({ kind: 'quorum-rules', text });
+      },
       deviceVote: isMissing => this.#loop.post({ kind: 'device-vote', isMissing }),
       downLinks: links => this.#loop.post({ kind: 'down-links', links }),
+      delivery: isStalled => this.#loop.post({ kind: 'delivery', isStalled }),
       ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),
       listKnownNames: () =>
@@ -224,6 +236,18 @@ export class Pacemakerd {
       // Such a node has started no service, and no DC can answer its request.
       if (controller.shutdown !== undefined && !this.#hasHadMembership && !this.#options.isRestart)
         this.#exit('stopped', 'this node has not joined the cluster');
+    }, WAIT_CHECK_INTERVAL_MS).unref();
+  }
+
+  /** As with Pacemaker, the group haclient may connect to Corosync, but only in a cluster without the limit. */
+  #watchLimit(): void {
+    const gid = process.getgid?.() ?? 0;
+    if (this.#options.cluster.infrastructure !== 'corosync' || gid === 0) return;
+
+    const allowGroup = createGroupSwitch(gid);
+    setInterval(() => {
+      const { cib } = this.#loop.state.cib;
+      if (cib !== undefined) allowGroup(findLimit(cib) === undefined);
     }, WAIT_CHECK_INTERVAL_MS).unref();
   }
 
@@ -279,9 +303,13 @@ export class Pacemakerd {
     this.#isHandOverWaitingForDisk = false;
     const isShuttingDown = () => this.#isShuttingDown || this.#loop.state.controller.shutdown !== undefined;
     if (isShuttingDown()) return;
-    const isOverdue = performance.now() - this.#handOverRequestedAt > TAKEOVER_TIMEOUT_MS;
-    if (this.#executor?.isTakeoverPending() && !isOverdue)
-      setTimeout(() => this.handOver(), TAKEOVER_POLL_MS);
+
+    const waitedMs = performance.now() - this.#handOverRequestedAt;
+    const awaitsTakeover = this.#executor?.isTakeoverPending() && waitedMs <= TAKEOVER_TIMEOUT_MS;
+    // The next `pacemakerd` would not switch on a host that this one has switched off for a reboot.
+    const awaitsPowerOn =
+      owesPowerOn(this.#loop.state.fencer, this.#options.cluster.node.name) && waitedMs <= POWER_ON_WAIT;
+    if (awaitsTakeover || awaitsPowerOn) setTimeout(() => this.handOver(), TAKEOVER_POLL_MS);
     else
       this.#clients.gate.holdUntil(
         () => isShuttingDown() || (this.#clients.gate.isIdle && !this.#isStoring),

@@ -6,15 +6,17 @@ import {
   type Check,
   hasAgent,
   normalizeFolder,
-  type Service,
   type ServiceResult,
+  type Subject,
   warnOf,
 } from './services.ts';
 
-export const selectServices = (services: readonly Service[], agents: RegExp): readonly Service[] =>
-  services.filter(service => !service.runsEverywhere && hasAgent(service, agents));
+export const selectServices = <Item extends Subject>(
+  services: readonly Item[],
+  agents: RegExp,
+): readonly Item[] => services.filter(service => !service.runsEverywhere && hasAgent(service, agents));
 
-export function checkAutostart(all: readonly Service[]): Check | undefined {
+export function checkAutostart(all: readonly Subject[]): Check | undefined {
   const services = selectServices(all, /^VirtualDomain$/);
   if (services.length === 0) return undefined;
   const script = formatShellCall(
@@ -33,7 +35,7 @@ export function checkAutostart(all: readonly Service[]): Check | undefined {
   return { script, read };
 }
 
-export function checkPostgresqlStart(all: readonly Service[]): Check | undefined {
+export function checkPostgresqlStart(all: readonly Subject[]): Check | undefined {
   const services = [
     ...selectServices(all, /^(?:PostgreSQL|pgsql|pgsqlms)$/),
     ...all.filter(({ agent, runsEverywhere }) => !runsEverywhere && agent.type.startsWith('postgresql@')),

@@ -7,13 +7,13 @@ import {
   type Check,
   normalizeFolder,
   parseDiskTag,
-  type Service,
   type ServiceResult,
+  type Subject,
   warnOf,
 } from './services.ts';
 import { adviseDisabling, BOOT_TARGETS } from './units.ts';
 
-const getFolder = ({ parameters }: Service): string => normalizeFolder(parameters.get('directory') ?? '-');
+const getFolder = ({ parameters }: Subject): string => normalizeFolder(parameters.get('directory') ?? '-');
 
 function advise(origin: string, starter: string): string {
   if (!origin.endsWith('.mount')) return 'delete that line';
@@ -21,7 +21,7 @@ function advise(origin: string, starter: string): string {
   return `delete that unit, which ${starter} starts`;
 }
 
-export function checkBootMounts(all: readonly Service[]): Check | undefined {
+export function checkBootMounts(all: readonly Subject[]): Check | undefined {
   const services = selectServices(all, /^Filesystem$/);
   if (services.length === 0) return undefined;
   const claims = services.flatMap(service => {

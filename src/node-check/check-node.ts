@@ -26,6 +26,7 @@ import { digestService, hasPeerLeft, readIncarnation } from '../core/health/node
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { isPending } from '../core/operation-history/operation-record.ts';
+import { NODE_CHECK_FIELDS } from '../core/previous-release/sent-flags.ts';
 import type { ClusterStatus, NodeStatus } from '../core/status/cluster-status.ts';
 import { createRuleContext } from '../core/status/configuration/attribute-sets.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
@@ -42,6 +43,7 @@ import { Inquiry } from './inquiry.ts';
 import { judgeNode, NODE_PROBES } from './node-findings.ts';
 import { examineReadiness, type Readiness } from './readiness.ts';
 import { listServices, listStorageFolders, type Service } from './services.ts';
+import { findShortStop } from './stop-timeouts.ts';
 import { findStray } from './strays.ts';
 import { readNodeTimes } from './times.ts';
 import { readUnits } from './units.ts';
@@ -84,7 +86,7 @@ export interface CheckOutcome {
   readonly isFull: boolean;
 }
 
-type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId' | 'times' | 'addresses'>;
+type Look = Pick<NodeCheck, 'findings' | 'services' | 'contentKeyId' | 'times' | 'addresses'>;
 
 export const pause = ({ io }: CheckSession, milliseconds: number): Promise<void> =>
   (io.clock?.sleep ?? wait)(milliseconds);
@@ -114,7 +116,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
     time: Math.floor(status.now),
     incarnation: readIncarnation(status, node),
     hasTimer,
-    keyId: look.keyId,
+    ...NODE_CHECK_FIELDS,
     contentKeyId: look.contentKeyId ?? '',
     ...(look.times && { times: look.times }),
     ...(look.addresses?.length && { addresses: look.addresses }),
@@ -196,7 +198,11 @@ async function lookAtHost(
       ...(readiness?.notes && { notes: readiness.notes.map(clean) }),
       id,
       definition: digestService(status, resource, node),
-      findings: [...observed.findings, ...(readiness?.findings ?? [])].map(cleanFinding),
+      findings: [
+        ...observed.findings,
+        ...findShortStop(status, service, units),
+        ...(readiness?.findings ?? []),
+      ].map(cleanFinding),
       facts: [...observed.facts, ...(readiness?.facts ?? [])],
     };
   };
@@ -213,10 +219,8 @@ async function lookAtHost(
     ...ofAlerts.flat(),
   ];
   const contentKeyId = identifyKey(comparison.key);
-  const keyId = comparison.needsOldDigests ? contentKeyId : '';
   const times = nodeFacts && readNodeTimes(nodeFacts);
   return {
-    keyId,
     contentKeyId,
     findings,
     services: results,
@@ -232,7 +236,6 @@ function prepareComparison(status: ClusterStatus, node: NodeStatus, key: string)
   const facts = others.flatMap(({ services }) => services).flatMap(service => service.facts);
   return {
     key,
-    needsOldDigests: others.some(({ contentKeyId }) => contentKeyId === undefined),
     publicPaths: new Set(facts.map(({ name }) => name)),
   };
 }

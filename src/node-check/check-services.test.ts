@@ -1,93 +1,21 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { test } from 'node:test';
-import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
-import { answerProbes, NEW_HOST } from '../../test/support/hosts/probe-outputs.ts';
-import { SimulatedHosts } from '../../test/support/hosts/simulated-hosts.ts';
-import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
-import { createTestSession } from '../../test/support/hosts/test-session.ts';
-import { formatUnitReply } from '../../test/support/hosts/unit-replies.ts';
-import { listRejections } from '../crmsh/agents/before-write.ts';
+import {
+  autostart,
+  createHosts,
+  ENABLED,
+  enable,
+  FILES,
+  initScript,
+  MACHINE,
+  NFS,
+  SHOP,
+  start,
+  VIP,
+} from '../../test/support/hosts/script-hosts.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
-import { COROSYNC_CONF } from '../planning/procedures/setup/operations.ts';
-import { hostTime } from '../system/clock.ts';
 
-/** The services run on node1. */
-const start = (text: string) =>
-  startOnPaper(
-    `node 1: node1\nnode 2: node2\nproperty stonith-enabled=false cluster-infrastructure=corosync\n${text}\nlocation home /.*/ 1: node1`,
-    hostTime().now,
-  );
-
-const PROGRAMS = `timeout() { shift; "$@"; }; env() { shift 2; "$@"; }; ssh() { :; }; getent() { echo mysql:x:105:110; }
-systemctl() { :; }
-ip() {
-  case $2 in
-    link) echo "2: eth0@if7: <\${flags:-BROADCAST,UP,LOWER_UP}> mtu 1500"; echo '3: eth1: <NO-CARRIER,BROADCAST,UP> mtu 1500' ;;
-    addr) echo '2: eth0    inet 10.0.0.1/24 scope global'; echo '2: eth0    inet6 fd00::1/64 scope global' ;;
-    route) echo 'default via 10.0.0.254 dev eth0'; echo '10.5.0.9 dev eth0 scope link' ;;
-  esac
-}`;
-
-/** Only those about units get an answer. mysql is an alias. */
-function answerQuestions(input, state) {
-  const answers = input.match(/^ask_\w+(?: '|;).*/gm).map(line => {
-    const name = /unit\/(\w+)/
-      .exec(line)?.[1]
-      .replace(/_(..)/g, (_, code) => Buffer.from(code, 'hex').toString());
-    return name ? formatUnitReply(`Id=${name.replace(/mysqld?/, 'mariadb')}\nLoadState=${state}`) : '';
-  });
-  return answers.map(answer => `${answer}\n-- crm: answer --\n`).join('');
-}
-
-/** The real scripts run in a folder with these files, where `->` makes a link. `shell` changes the programs, and `states` the units of both nodes. */
-function createHosts(context, { shell = '', states = ['loaded', 'loaded'], ...files }) {
-  const root = createTestFolder(context);
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(root + path), { recursive: true });
-    if (text.startsWith('->')) symlinkSync(text.slice(2), root + path);
-    else writeFileSync(root + path, text.replaceAll('/dev/', `${root}/dev/`));
-  }
-  const answer = (host, { script, input, operation: { probes } }) => {
-    // The other parts of the check have their own tests.
-    if (probes === undefined) return answerQuestions(input, states[host === 'node1' ? 0 : 1]);
-    if (probes.every(name => name in NEW_HOST) && !probes.includes('names'))
-      return answerProbes(probes, { ...NEW_HOST, units: 'enabled corosync\nenabled pacemaker' });
-    const text = script.replace(/\/(?:etc|run|dev|proc|boot|lib)\/(?!null)/g, `${root}$&`);
-    const { status, stdout, stderr } = spawnSync(
-      'sh',
-      ['-c', `host=${host} root=${root}\n${PROGRAMS}\n${shell}\n${text}`],
-      { encoding: 'utf8' },
-    );
-    return { status, output: stdout.replaceAll(root, ''), errors: stderr };
-  };
-  const hosts = new SimulatedHosts('node1', answer);
-  hosts.files.set(
-    `node1:${COROSYNC_CONF}`,
-    'nodelist {\nnode {\nname: node1\n}\nnode {\nname: node2\n}\n}\n',
-  );
-  return {
-    ...createTestSession(hosts.runCommand, { clock: { sleep: async () => {} } }),
-    commands: hosts.commands,
-  };
-}
-
-const enable = (unit, target = 'multi-user', folder = '/etc/systemd/system') => ({
-  [`${folder}/${target}.target.wants/${unit}`]: '->unit',
-});
-const SHOP = 'primitive shop systemd:shop';
-const ENABLED = enable('shop.service');
-const FILES = 'primitive files Filesystem device=/dev/sdb directory=/srv/data';
-const VIP = 'primitive vip IPaddr2 ip=10.0.0.100';
 const NO_CABLE = { shell: 'flags=NO-CARRIER,BROADCAST,UP' };
-const MACHINE =
-  'primitive vm VirtualDomain config=/etc/vm.xml migration_transport=ssh meta allow-migrate=true';
-const autostart = name => ({
-  '/etc/vm.xml': '<domain>\n <name>mail</name>',
-  [`/etc/libvirt/qemu/autostart/${name}.xml`]: '',
-});
 const DATABASE = 'primitive db ocf:pacemaker:PostgreSQL pgdata=/data';
 const postgresql = mode => ({
   ...enable('postgresql.service'),
@@ -95,11 +23,6 @@ const postgresql = mode => ({
   '/etc/postgresql/15/main/postgresql.conf': "data_directory = '/data'\t# comment\n",
 });
 const OTHER_NUMBERS = { shell: 'getent() { echo mysql:x:10$(echo $host | tr -dc 0-9):110; }' };
-const NFS = 'primitive nfs nfsserver nfs_shared_infodir=/srv/state';
-const initScript = (mode, partOf = '') => ({
-  '/etc/init.d/nfs': '',
-  shell: `chmod ${mode} "$root/etc/init.d/nfs"; systemctl() { [ $3 = LoadState ] && echo loaded || echo ${partOf}; }`,
-});
 /** `starters` has the units that systemd names as wanting or triggering each one. */
 const mountUnit = (what, where, starters, state = 'static') => ({
   shell: `systemctl() { case "$*" in
@@ -120,6 +43,10 @@ const promotion = (all, eth0) => ({
   '/proc/sys/net/ipv4/conf/eth0/promote_secondaries': `${eth0}\n`,
 });
 const NO_PROMOTION = promotion(0, 0);
+/** Only node2 has this limit. */
+const stopLimit = (seconds: number) => ({
+  states: ['loaded', `loaded\nTimeoutStartUSec=90000000\nTimeoutStopUSec=${seconds * 1e6}`],
+});
 const RESETTING = `${VIP} meta reset-connections=true`;
 /** A host on which only the shell's own commands and these functions exist, for the question of `command -v`. */
 const resetting = (programs, destroy = 'CONFIG_INET_DIAG_DESTROY=y', account = 0) => ({
@@ -138,6 +65,23 @@ for (const [title, configuration, host, expected] of [
     ENABLED,
     /^WARNING: node1, node2: shop.service is enabled.*"systemctl disable shop.service"/,
   ],
+  [
+    'a slow unit with the usual timeout',
+    SHOP,
+    stopLimit(300),
+    /^WARNING: node2: systemd gives shop 300 s to stop.* is 20 s.*\n$/,
+  ],
+  ['a slow unit with enough time', `${SHOP} op stop timeout=300s`, stopLimit(300), NONE],
+  ['a slow unit with time from op_defaults', `${SHOP}\nop_defaults timeout=5min`, stopLimit(300), NONE],
+  ['a slow unit on a banned node', `${SHOP}\nlocation ban shop -inf: node2`, stopLimit(300), NONE],
+  ['a usual unit with the usual timeout', SHOP, stopLimit(90), /^WARNING: node2: systemd gives shop 90 s/],
+  [
+    'a usual unit with a chosen timeout',
+    `${SHOP} op stop timeout=30s`,
+    stopLimit(90),
+    /^INFO: node2: .* is 30 s/,
+  ],
+  ['a unit without a limit that has 100 s', `${SHOP} op stop timeout=100s`, stopLimit(2 ** 64 / 1e6), NONE],
   ['a disabled unit', SHOP, enable('other.service'), NONE],
   ['an enabled socket', SHOP, enable('shop.socket', 'sockets'), /shop.socket is enabled/],
   [
@@ -380,7 +324,12 @@ for (const [title, configuration, host, expected] of [
     resetting('nft() { :; }'),
     /vip leaves its clients.*ss is missing/,
   ],
-  ['reset-connections without nft', RESETTING, resetting(SS), /vip cannot hold.*nft is missing/],
+  [
+    'reset-connections without nft',
+    RESETTING,
+    resetting(SS),
+    /^INFO: .*vip cannot hold.*nft is missing.*\n$/,
+  ],
   [
     'reset-connections without nftables in the kernel',
     RESETTING,
@@ -437,13 +386,3 @@ for (const [title, configuration, host, expected] of [
     await checkNodes(session, start(configuration), [{ name: 'node1' }, { name: 'node2', host: 'node2' }]);
     assert.match(takeErrors(), expected);
   });
-
-test('a new resource gets the warning, which is no risk, and a change of its meta attributes needs no ssh', async context => {
-  const { session, takeErrors, commands } = createHosts(context, ENABLED);
-  const change = (before, after) =>
-    listRejections(session, { before: start(before).cib, after: start(after).cib });
-  await change(SHOP, `${SHOP} meta priority=1 op monitor interval=5`);
-  assert.deepEqual(commands, []);
-  assert.deepEqual(await change('', SHOP), []);
-  assert.match(takeErrors(), /node1, node2: shop.service is enabled/);
-});

@@ -6,10 +6,12 @@ import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
 import { checkBootMounts } from './boot-mounts.ts';
 import { checkConnectionResets } from './connection-resets.ts';
+import { checkDrbdFencing } from './drbd.ts';
 import { checkAddresses } from './network.ts';
 import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
 import type { Readiness } from './readiness.ts';
+import { checkAppendOnlyFile, checkQuotedPassword } from './redis.ts';
 import type { Service } from './services.ts';
 import { checkUnits, type Units } from './units.ts';
 
@@ -19,11 +21,14 @@ const CHECKS = {
   bootMounts: checkBootMounts,
   autostart: checkAutostart,
   postgresql: checkPostgresqlStart,
+  drbd: checkDrbdFencing,
   network: checkAddresses,
   resets: checkConnectionResets,
   nfs: checkNfsInitScript,
   logins: checkMigrationLogins,
   names: checkGaleraNames,
+  redis: checkAppendOnlyFile,
+  redisPassword: checkQuotedPassword,
   owners: probeOwners,
 };
 

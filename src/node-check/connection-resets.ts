@@ -5,7 +5,7 @@ import { isTrue } from '../core/model/boolean.ts';
 import { splitLines } from '../observation/observe.ts';
 import { readShellFile } from '../system/ssh/shell-files.ts';
 import { isAddress } from './network.ts';
-import { type Check, type Service, type ServiceResult, warnOf } from './services.ts';
+import type { Check, Service, ServiceResult } from './services.ts';
 
 const NO_RESET = 'leaves its clients waiting despite reset-connections';
 const NO_PAUSE = 'cannot hold back new clients for reset-connections';
@@ -21,6 +21,12 @@ const LACKS: Readonly<Record<string, string>> = {
 const resetsConnections = (service: Service): boolean =>
   service.mayRunHere && isAddress(service) && isTrue(service.resource.meta.get('reset-connections'));
 
+/** Each new address has the option, and is no worse off than without it. So a host without nftables is still well. */
+const noteLack = (id: string, lack: string): ServiceResult => [
+  id,
+  { level: 'advice', isNote: true, text: `the stop of ${id} ${lack}` },
+];
+
 export function checkConnectionResets(all: readonly Service[]): Check | undefined {
   const services = all.filter(resetsConnections);
   if (services.length === 0) return undefined;
@@ -28,6 +34,6 @@ export function checkConnectionResets(all: readonly Service[]): Check | undefine
   const read = (output: string): readonly ServiceResult[] =>
     splitLines(output)
       .flatMap(word => lookUp(LACKS, word) ?? [])
-      .flatMap(text => services.map(({ id }) => warnOf(id, `the stop of ${id} ${text}`)));
+      .flatMap(text => services.map(({ id }) => noteLack(id, text)));
   return { script: readShellFile('node-check/scripts/connection-resets.sh'), read };
 }

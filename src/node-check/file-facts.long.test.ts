@@ -1,6 +1,5 @@
 /** The spare node is compared with the active one. Both have the files of `setup`, and then the spare drifts. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { withCheck } from '../../test/support/clusters/checked-nodes.ts';
 import {
@@ -12,9 +11,6 @@ import {
   testFindings,
   UNIT,
 } from '../../test/support/hosts/checked-spare.ts';
-import { readNodeChecks } from '../core/cib/node-checks.ts';
-import { element } from '../core/xml/element.ts';
-import { checkNodes } from '../crmsh/commands/node-checks.ts';
 import { checkNode } from './check-node.ts';
 
 const FILES = `mkdir -p srv/shop etc/shop/conf.d etc/haproxy var/lib/shop; ln -s a etc/shop/current
@@ -228,29 +224,6 @@ test('a digest needs a key, and depends on it and on the content', OPTIONS, asyn
   assert.equal(await digest('first-key'), regular);
   run('echo 2 >etc/shop/a');
   assert.notEqual(await digest(undefined), regular);
-});
-
-test('beside a result of 0.6.0, a file also gets the digest of that release', OPTIONS, async context => {
-  const { root, session, status, writes, read } = createCluster(
-    context,
-    UNIT,
-    `${WITH_FILE}; echo random >authkey`,
-  );
-  const sum = text => createHash('sha256').update(text).digest('hex');
-  const key = `${sum('random\nnode-check\n')}  -`;
-  const compare = async content => {
-    const value = sum(`${key}\n${root}/etc/shop/a\n2\n${content}`).slice(0, 16);
-    const services = [{ id: 'shop', facts: [{ kind: 'file', name: '/etc/shop/a', value }] }];
-    await checkNodes(session, withCheck(status, 'node1', { keyId: sum(`${key}\n`).slice(0, 8), services }), [
-      SPARE,
-    ]);
-    return read();
-  };
-  assert.equal(await compare('1\n'), '');
-  assert.match(await compare('2\n'), /a differs from the file/);
-  await checkNodes(session, status, [SPARE]);
-  const alone = readNodeChecks(element('cib', {}, [writes.at(-1)])).get('node2');
-  assert.deepEqual([alone.keyId, findFile(alone).value], ['', '']);
 });
 
 test('without a key, a missing word counts once the active node has stored it', OPTIONS, async context => {

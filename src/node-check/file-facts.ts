@@ -15,8 +15,6 @@ export const MAX_FOLDER_ENTRIES = 1000;
 export interface Comparison {
   /** Empty on a host without a key of Corosync. */
   readonly key: string;
-  /** Another node has a result with only the digests of 0.6.0. Each of those costs two programs. */
-  readonly needsOldDigests: boolean;
   /** The paths in the results of the other nodes. They are no secret any more. */
   readonly publicPaths: ReadonlySet<string>;
 }
@@ -72,7 +70,7 @@ async function readState(
   inquiry: Inquiry,
   { path: name, need, hasSettings }: NamedPath,
   { kind, path }: Location,
-  { key, needsOldDigests }: Comparison,
+  { key }: Comparison,
 ): Promise<Omit<FileFacts, 'fact'> & { readonly state?: State }> {
   const comparesFolder = kind === 'folder' && (need === 'declared' || hasSettings === true);
   const [status, listing] = await Promise.all([
@@ -92,12 +90,8 @@ async function readState(
       }),
     };
   if (listing !== undefined) return readFolder(inquiry, { name, path, listing, key }, state);
-  const isWhole = Number(size) <= MAX_DIGESTED_BYTES;
-  const [content, old] = await Promise.all([
-    readContent(inquiry, path, size),
-    needsOldDigests ? inquiry.ask('old_digest', key, name, path, size, isWhole ? 'whole' : '') : '',
-  ]);
-  return { state: { ...state, value: old.slice(0, 16), ...(content && { content: digest(key, content) }) } };
+  const content = await readContent(inquiry, path, size);
+  return { state: { ...state, ...(content && { content: digest(key, content) }) } };
 }
 
 async function readContent(inquiry: Inquiry, path: string, size: string): Promise<string> {

@@ -17,7 +17,6 @@ export type Question =
       | 'outputs'
       | 'entries'
       | 'folder'
-      | 'old_digest'
     )
   | (
       | 'secret'

@@ -13,8 +13,10 @@ import { readShellFile } from '../system/ssh/shell-files.ts';
 import {
   type Check,
   hasAgent,
+  type NewService,
   type Service,
   type ServiceResult,
+  type Subject,
   warnOf,
   warnOfObstacle,
 } from './services.ts';
@@ -23,10 +25,10 @@ import {
 const NO_NETWORK_AGENTS =
   /^(?:Dummy|Stateful|Filesystem|LVM-activate|drbd|nfsserver|exportfs|nginx|apache|mysql|galera|redis|PostgreSQL|pgsql|pgsqlms)$/;
 
-export const getAddress = ({ parameters }: Service): string =>
+export const getAddress = ({ parameters }: Subject): string =>
   normalizeAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
 
-export const isAddress = (service: Service): boolean =>
+export const isAddress = (service: Subject): boolean =>
   hasAgent(service, /^(?:IPaddr2?|IPv6addr)$/) &&
   isIP(getAddress(service)) !== 0 &&
   !service.parameters.has('network_namespace');
@@ -53,18 +55,50 @@ const readNetwork = (output: string): Network => ({
   withoutPromotion: new Set(listValues(output, 'no_promotion')),
 });
 
+/** The file that adds each address at boot. */
+const readStaticAddresses = (output: string): ReadonlyMap<string, string> =>
+  new Map(
+    listValues(output, 'static').map(line => [
+      normalizeAddress(line.replace(/.*[\s="']/, '')),
+      line.replace(/:.*/, ''),
+    ]),
+  );
+
+/** The agent would take the address over, and remove it from the host at its stop. */
+export function checkHostAddresses(all: readonly NewService[]): Check | undefined {
+  const services = all.filter(isAddress);
+  if (services.length === 0) return undefined;
+
+  const read = (output: string): readonly ServiceResult[] => {
+    // Behind a load balancer with direct routing, each host rightly has the address on `lo`.
+    const present = readNetwork(output).addresses.filter(({ device }) => device !== 'lo');
+    const files = readStaticAddresses(output);
+    return services.flatMap(service => {
+      const found = service.mayBeActive
+        ? undefined
+        : present.find(({ address }) => address === getAddress(service));
+      if (found === undefined) return describeStaticAddress(service, files);
+
+      const { address, prefixLength, device } = found;
+      const remedy = `choose a free address, or, if nothing needs it there, run "ip address delete ${address}/${prefixLength} dev ${device}"`;
+      return [
+        warnOf(
+          service.id,
+          `${device} has the address ${address}, which ${service.id} would take away; ${remedy}`,
+        ),
+      ];
+    });
+  };
+  return { script: readShellFile('node-check/scripts/network.sh'), read };
+}
+
 export function checkAddresses(all: readonly Service[]): Check | undefined {
   const services = all.filter(isAddress);
   if (services.length === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
     const network = readNetwork(output);
     if (network.links.size === 0) return [];
-    const files = new Map(
-      listValues(output, 'static').map(line => [
-        normalizeAddress(line.replace(/.*[\s="']/, '')),
-        line.replace(/:.*/, ''),
-      ]),
-    );
+    const files = readStaticAddresses(output);
     return services.flatMap(service => [
       ...describeLink(service, network),
       ...describeSharedNetwork(service, network),
@@ -162,7 +196,7 @@ function describeSharedNetwork(service: Service, network: Network): readonly Ser
 
 /** Behind a load balancer with direct routing, each host rightly has the address on its loopback interface. */
 function describeStaticAddress(
-  service: Service,
+  service: Subject,
   files: ReadonlyMap<string, string>,
 ): readonly ServiceResult[] {
   const file = files.get(getAddress(service));

@@ -1,18 +1,30 @@
-/** The requirement of an NFS server whose state moves with it. */
+/** The requirements of an NFS server whose state moves with it. */
 
 import { splitLines } from '../observation/observe.ts';
 import { readShellFile } from '../system/ssh/shell-files.ts';
-import { type Check, hasAgent, type Service, warnOf } from './services.ts';
+import { type Check, hasAgent, type NewService, type Subject, warnOf } from './services.ts';
 
-export function checkNfsInitScript(services: readonly Service[]): Check | undefined {
-  const server = services.find(
+const findMovingServer = <Item extends Subject>(services: readonly Item[]): Item | undefined =>
+  services.find(
     service =>
-      hasAgent(service, /^nfsserver$/) &&
-      service.mayRunHere &&
-      service.parameters.has('nfs_shared_infodir') &&
-      !service.parameters.has('nfs_init_script'),
+      hasAgent(service, /^nfsserver$/) && service.mayRunHere && service.parameters.has('nfs_shared_infodir'),
   );
-  if (server === undefined) return undefined;
+
+/** A tracker of clients that the package has started has the local folder open, and not that on the storage. */
+export function checkNfsTracker(services: readonly NewService[]): Check | undefined {
+  const server = findMovingServer(services);
+  if (server === undefined || server.mayBeActive) return undefined;
+
+  const text = `nfsdcld runs with the state of this host, so a move of ${server.id} would lose the locks; "systemctl stop nfsdcld rpc-statd" ends that`;
+  return {
+    script: 'systemctl is-active nfsdcld',
+    read: output => (output.trim() === 'active' ? [warnOf(server.id, text)] : []),
+  };
+}
+
+export function checkNfsInitScript(services: readonly Subject[]): Check | undefined {
+  const server = findMovingServer(services);
+  if (server === undefined || server.parameters.has('nfs_init_script')) return undefined;
   const describe = (file: string): string =>
     `a stop of ${server.id} can fail, because ${file} leaves nfsdcld running; "chmod -x ${file}" makes the agent use systemd`;
   return {

@@ -23,12 +23,15 @@ export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
     'a line of `/etc/fstab` or a mount unit by which a boot mounts the disk or folder of a `Filesystem`',
   autostart: '`virsh autostart` for a virtual machine',
   postgresql: "`auto` in Debian's `start.conf` of PostgreSQL",
+  drbd: 'a resource of DRBD with neither a fencing policy and its handler nor a quorum',
   network:
     "for an address: a link that is down, a missing interface or network, the address in the host's own settings, or no `promote_secondaries` for a network in which only resources have addresses",
   resets:
-    'for an address with `reset-connections`: a missing `ss` or `nft`, or a kernel without their support',
+    'for an address with `reset-connections`: a missing `ss` or `nft`, or a kernel without their support (only a note)',
   nfs: 'an init script that makes the stop of an NFS server fail',
   logins: 'an `ssh` for a live migration that fails or asks a question',
   names: 'a name in `wsrep_cluster_address` of Galera that does not resolve',
+  redis: 'a primary of Redis that runs without `appendonly`',
+  redisPassword: 'a password of Redis in quotes, with which its agent cannot log in',
   owners: 'other numbers for the account of `mysql` or `pgsql` on a shared disk',
 };

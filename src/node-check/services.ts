@@ -4,6 +4,7 @@ import type { HostFact, HostFinding, Peer } from '../core/cib/node-checks.ts';
 import { findBarredPrimitives, listByDiscovery } from '../core/health/barred-primitives.ts';
 import { describeObstacle } from '../core/health/host-facts.ts';
 import { listActiveIds, readIncarnation } from '../core/health/node-checks.ts';
+import { findPlainClone, runsOnAllNodes } from '../core/health/plain-clones.ts';
 import {
   getPrimitiveId,
   indexResources,
@@ -11,6 +12,7 @@ import {
   reverseTie,
   traceDependents,
 } from '../core/health/ties.ts';
+import type { Candidate } from '../core/messages/inspection.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { isPending } from '../core/operation-history/operation-record.ts';
 import { isStorage } from '../core/scheduler/explain/data-risks.ts';
@@ -24,6 +26,7 @@ export interface Service {
   readonly agent: AgentName;
   readonly parameters: ReadonlyMap<string, string>;
   readonly isActiveHere: boolean;
+  readonly isPromotedHere: boolean;
   /** By a probe or a stop that has ended. */
   readonly isStoppedHere: boolean;
   /**
@@ -42,6 +45,10 @@ export interface Service {
   /** The other services of this node, also those that a check leaves out. */
   readonly listNeighbours: () => readonly Service[];
 }
+
+/** The part of a service that is known before it is configured. */
+export type Subject = Pick<Service, 'id' | 'agent' | 'parameters' | 'mayRunHere' | 'runsEverywhere'>;
+export type NewService = Subject & Omit<Candidate, keyof Subject>;
 
 export type ServiceResult = readonly [id: string, result: HostFinding | HostFact];
 export type Check = Probe<readonly ServiceResult[]>;
@@ -88,7 +95,6 @@ export function listServices(status: ClusterStatus, node: NodeStatus): readonly 
     const mayRunHere = active.has(id) || !barred.get(node)?.has(id);
     if (agent === undefined || !isHostService(resource, node) || (!mayRunHere && partlyProbed.has(id)))
       return [];
-    const clone = findPlainClone(resource);
     const targets = flags.migratable
       ? members.filter(other => other !== node && other.online && !barred.get(other)?.has(id))
       : [];
@@ -101,10 +107,11 @@ export function listServices(status: ClusterStatus, node: NodeStatus): readonly 
       agent,
       parameters: readParameters(status, resource, node),
       isActiveHere: active.has(id),
+      isPromotedHere: isPromotedOn(resource, node),
       isStoppedHere: node.online && !active.has(id) && settled.has(id),
       storage: classifyStorage(required, active),
       mayRunHere,
-      runsEverywhere: clone !== undefined && clone.max >= members.length,
+      runsEverywhere: runsOnAllNodes(status, resource),
       migrationTargets: targets.map(other => ({
         name: other.name,
         incarnation: readIncarnation(status, other),
@@ -116,10 +123,8 @@ export function listServices(status: ClusterStatus, node: NodeStatus): readonly 
   return services;
 }
 
-function findPlainClone({ parent }: ResourceStatus): ResourceStatus['clone'] {
-  const clone = (parent?.parent ?? parent)?.clone;
-  return clone?.promotedMax ? undefined : clone;
-}
+const isPromotedOn = ({ parent }: ResourceStatus, node: NodeStatus): boolean =>
+  parent?.children.some(({ role, activeOn }) => role === 'Promoted' && activeOn.includes(node)) ?? false;
 
 /** These provide a disk or a lock, or the folder that `listStorageFolders` has. */
 const KNOWN_STORAGE =

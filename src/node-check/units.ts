@@ -9,8 +9,10 @@ import type { Inquiry } from './inquiry.ts';
 import {
   type Check,
   hasAgent,
+  type NewService,
   type Service,
   type ServiceResult,
+  type Subject,
   warnOf,
   warnOfObstacle,
 } from './services.ts';
@@ -51,12 +53,17 @@ export const BOOT_TARGETS =
     ' ',
   );
 
-export function listUnits(service: Service): readonly string[] {
+/** The unit for the type of an agent. No unit has an invalid name, or that of a template. */
+export function findUnitName(type: string): string | undefined {
+  if (!/^[\w:.\\-]+(?:@[\w:\\-][\w:.\\@-]*)?$/.test(type)) return undefined;
+  return /\.(?:service|socket|mount|timer|path)$/.test(type) ? type : `${type}.service`;
+}
+
+export function listUnits(service: Subject): readonly string[] {
   const { agent, parameters } = service;
   if (/^(?:systemd|service|lsb)$/.test(agent.standard)) {
-    // No unit has an invalid name, or that of a template.
-    if (!/^[\w:.\\-]+(?:@[\w:\\-][\w:.\\@-]*)?$/.test(agent.type)) return [];
-    return [/\.(?:service|socket|mount|timer|path)$/.test(agent.type) ? agent.type : `${agent.type}.service`];
+    const name = findUnitName(agent.type);
+    return name === undefined ? [] : [name];
   }
   const { units = [], configuration } =
     PACKAGED_SERVERS.find(({ agents }) => hasAgent(service, agents)) ?? {};
@@ -67,17 +74,54 @@ export function listUnits(service: Service): readonly string[] {
 /** By their names in the configuration. A unit for which the host has not answered is left out. */
 export type Units = ReadonlyMap<string, UnitProperties>;
 
-export async function readUnits(inquiry: Inquiry, services: readonly Service[]): Promise<Units> {
+export async function readUnits(inquiry: Inquiry, services: readonly Subject[]): Promise<Units> {
   const units = await Promise.all(
     services.flatMap(listUnits).map(async name => [name, await readUnit(inquiry, name)] as const),
   );
   return new Map(units.filter(([, unit]) => unit.has('Id')));
 }
 
+const formatLinksScript = (): string => formatShellCall('node-check/scripts/boot-links.sh', ...BOOT_TARGETS);
+
+/** The paths of the links by which a boot starts units, by the names of these. */
+const parseLinks = (output: string): ReadonlyMap<string, string> =>
+  new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
+
+export function checkEnabledUnits(services: readonly NewService[], units: Units): Check | undefined {
+  if (units.size === 0) return undefined;
+  const read = (output: string): readonly ServiceResult[] => {
+    const links = parseLinks(output);
+    return services.flatMap(service =>
+      listUnits(service)
+        .flatMap(name => units.get(name) ?? [])
+        .filter(properties => properties.getText('LoadState') === 'loaded')
+        .map(properties => properties.getText('Id'))
+        .flatMap(unit => [
+          ...describeStarters(service, unit, links),
+          ...describeEarlyStop(service, unit, links),
+        ]),
+    );
+  };
+  return { script: formatLinksScript(), read };
+}
+
+/** A second copy does no harm here. But systemd orders the stop of a unit after that of the cluster only if the cluster has started it. */
+function describeEarlyStop(
+  { id, runsEverywhere, guidesAddress }: NewService,
+  unit: string,
+  links: ReadonlyMap<string, string>,
+): readonly ServiceResult[] {
+  if (!runsEverywhere || !guidesAddress || !links.has(unit)) return [];
+  const remedy = `"systemctl disable --now ${unit}" ends that`;
+  return [
+    warnOf(id, `${unit} is enabled, so a reboot would stop ${id} before its address has left; ${remedy}`),
+  ];
+}
+
 export function checkUnits(services: readonly Service[], units: Units): Check | undefined {
   if (units.size === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
-    const links = new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
+    const links = parseLinks(output);
     const linked = listValues(output, 'linked');
     return services.flatMap(service =>
       listUnits(service)
@@ -93,7 +137,7 @@ export function checkUnits(services: readonly Service[], units: Units): Check | 
         ),
     );
   };
-  return { script: formatShellCall('node-check/scripts/boot-links.sh', ...BOOT_TARGETS), read };
+  return { script: formatLinksScript(), read };
 }
 
 /** The name of a mount unit can have a backslash, which a shell would drop. */
@@ -101,7 +145,7 @@ export const adviseDisabling = (unit: string): string =>
   `"systemctl disable ${unit.includes('\\') ? quoteForShell(unit) : unit}" ends that`;
 
 function describeStarters(
-  { id, runsEverywhere }: Service,
+  { id, runsEverywhere }: Subject,
   unit: string,
   links: ReadonlyMap<string, string>,
 ): readonly ServiceResult[] {

@@ -2,6 +2,7 @@
 
 import type { ReactNode } from 'react';
 import type { Token } from '../core/api/inventory.ts';
+import { LIMIT_ROLE } from '../core/cib/access/permissions.ts';
 import { formatRole, ROLE_NAMES, ROLES, type RoleName } from '../core/crm-language/acl-roles.ts';
 import { splitStatements } from '../planning/statements.ts';
 import { propose } from './data/draft.ts';
@@ -40,7 +41,14 @@ export const AccessPage = (): ReactNode => (
   </div>
 );
 
+/** Whether the members of haclient have only the permissions of their roles. Undefined until that is known. */
+function useHasRoles(): boolean | undefined {
+  const hasLimit = usePlanner('objects', {}).answer?.some(({ id }) => id === LIMIT_ROLE);
+  return useLive().login?.areAclsEnabled || hasLimit;
+}
+
 function Users(): ReactNode {
+  const hasRoles = useHasRoles();
   const users =
     usePlanner('objects', {}).answer?.filter(({ kind }) => kind === 'acl_target' || kind === 'acl_group') ??
     [];
@@ -65,7 +73,7 @@ function Users(): ReactNode {
           ))}
         </Table>
       )}
-      {useLive().login?.areAclsEnabled === false && (
+      {hasRoles === false && (
         <footer>
           <State name="attention">ACLs are off: every member of haclient may do everything.</State>
         </footer>
@@ -77,11 +85,12 @@ function Users(): ReactNode {
 const ROLE_OPTIONS = ROLE_NAMES.map(name => [name, name] as const);
 
 function UserDialog(): ReactNode {
-  const { user: self = '', areAclsEnabled } = useLive().login ?? {};
+  const self = useLive().login?.user ?? '';
+  const hasRoles = useHasRoles();
   const submit = async (user: string, role: RoleName): Promise<void> => {
     const existing = splitStatements(await backend.query('text', 'crm'));
     // The administrator who enables ACLs must keep the access.
-    const keepsAccess = areAclsEnabled || ['root', 'hacluster'].includes(self);
+    const keepsAccess = hasRoles || ['root', 'hacluster'].includes(self);
     const targets = new Map<string, RoleName>([
       ...(keepsAccess ? [] : [[self, 'all'] as const]),
       [user, role],
@@ -93,7 +102,7 @@ function UserDialog(): ReactNode {
       update: [
         ...roles,
         ...[...targets].map(target => `acl_target ${target.join(' ')}`),
-        'property enable-acl=true',
+        ...(hasRoles ? [] : ['property enable-acl=true']),
       ].join('\n'),
     });
   };
@@ -106,7 +115,7 @@ function UserDialog(): ReactNode {
     >
       <Field name="user" label="User" required pattern="\S+" />
       <Choice name="role" label="Role" options={ROLE_OPTIONS} />
-      {!areAclsEnabled && (
+      {!hasRoles && (
         <p className="hint">This enables ACLs: other members of haclient without a role lose their access.</p>
       )}
     </Dialog>

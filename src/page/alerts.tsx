@@ -47,8 +47,9 @@ export function AlertsPage(): ReactNode {
         {alerts?.length === 0 && <Empty>No alert is configured: failures and fencing are only logged.</Empty>}
         {alerts?.[0] && (
           <Table columns={['Alert', 'Recipient', 'Events', '']}>
-            {alerts.map(alert => (
-              <Recipient key={`${alert.id} ${alert.recipient}`} {...alert} />
+            {alerts.map((alert, index) => (
+              // biome-ignore lint/suspicious/noArrayIndexKey: two hidden URLs on one host are equal
+              <Recipient key={`${alert.id} ${index}`} {...alert} />
             ))}
           </Table>
         )}

@@ -6,6 +6,7 @@ import type { Instant } from '../core/base/time.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import { createRetryRequest } from '../core/cib/retry-note.ts';
+import { listMarkedIds } from '../core/crm-language/advised-values.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
 import type { SyntaxProblem } from '../core/crm-language/parse/statement.ts';
@@ -17,6 +18,7 @@ import { child, element, withChildren, type XmlElement } from '../core/xml/eleme
 import { parseXml } from '../core/xml/parse.ts';
 import { applyStep } from './apply-step.ts';
 import { undoDifferences } from './procedures/undo.ts';
+import { keepAccess } from './risks/access.ts';
 import { hideSecrets } from './secrets.ts';
 import { compareTexts, type Difference } from './statements.ts';
 import { isTicketVerb, type Step } from './steps.ts';
@@ -27,6 +29,8 @@ export interface Change {
   readonly text?: string | undefined;
   /** New and changed objects. */
   readonly update?: string | undefined;
+  /** The statement of a new API token. No other part creates one. */
+  readonly newToken?: string | undefined;
   /** An earlier change that is taken back. */
   readonly undo?: readonly Difference[] | undefined;
   readonly steps?: readonly Step[] | undefined;
@@ -42,7 +46,7 @@ export interface ChangedCib {
   /** With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
-  /** The values that an undo leaves unchanged. */
+  /** The values that a text or an undo leaves unchanged. */
   readonly warnings: readonly ChangeProblem[];
 }
 
@@ -61,9 +65,16 @@ const formatSection = memoize((configuration: XmlElement) =>
 
 export const formatText = (cib: XmlElement): string => formatSection(getConfiguration(cib));
 
+/** The page keeps its draft as a text. So that text names the ids which mark advised values, until the cluster has them. */
+export function formatDraftText(cib: XmlElement, base: XmlElement): string {
+  const stored = new Set(listMarkedIds(getConfiguration(base)));
+  const shownIds = listMarkedIds(getConfiguration(cib)).filter(id => !stored.has(id));
+  return shownIds.length === 0 ? formatText(cib) : formatConfiguration(cib, { shownIds });
+}
+
 export function applyChange(
   cib: XmlElement,
-  { text, update, undo, steps = [] }: Change,
+  { text, update, newToken, undo, steps = [] }: Change,
   now: Instant,
 ): ChangedCib {
   const draft = new Draft(cib);
@@ -71,6 +82,10 @@ export function applyChange(
     ...(text === undefined ? [] : replaceText(draft, text)),
     ...(update === undefined ? [] : loadText(draft, update, 'update')),
   ];
+  const access = keepAccess(cib, draft.cib);
+  draft.cib = access.cib;
+  if (newToken !== undefined) problems.push(...loadText(draft, newToken, 'update'));
+
   const undone = undo && undoDifferences(draft.cib, undo);
   if (undone !== undefined && isExpectedFailure(undone)) problems.push({ message: undone.message });
   else if (undone !== undefined) draft.cib = undone.cib;
@@ -79,7 +94,7 @@ export function applyChange(
     if (isExpectedFailure(result)) problems.push({ object: step.subject, message: result.message });
     else draft.cib = result.cib;
   }
-  const warnings = (undone && 'cib' in undone && undone.warnings) || [];
+  const warnings = [...access.warnings, ...((undone && 'cib' in undone && undone.warnings) || [])];
   // The caches of the scheduler recognize an unchanged object by its identity.
   return {
     cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib),
@@ -89,7 +104,7 @@ export function applyChange(
 }
 
 /** Parses only the changed statements if none is deleted. After an error, the whole text gives the right line numbers. */
-function replaceText(draft: Draft, text: string): readonly ChangeProblem[] {
+export function replaceText(draft: Draft, text: string): readonly ChangeProblem[] {
   const changed = compareTexts({ base: formatText(hideSecrets(draft.cib)), text }).map(({ after }) => after);
   const isEdit = changed.every(statement => statement !== '' && !/^\s*(?:xml |<)/m.test(statement));
   return isEdit && draft.load(changed.join(''), 'edit').length === 0 ? [] : loadText(draft, text, 'replace');

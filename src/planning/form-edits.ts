@@ -1,6 +1,7 @@
 /** The changes of the configuration that the forms of the page make. */
 
 import { failWith, isExpectedFailure } from '../core/base/failure.ts';
+import type { Instant } from '../core/base/time.ts';
 import { assignIds, listIds } from '../core/crm-language/assign-ids.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { type AttributeLocation, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
@@ -17,6 +18,7 @@ import {
   withChildren,
   type XmlElement,
 } from '../core/xml/element.ts';
+import { type Completion, completePrimitives, listNewPrimitives } from './agents/new-primitives.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -29,6 +31,8 @@ export type Operation = Values;
 export interface FormEdit {
   /** Statements of new objects. The constraints of the members of a new group or clone are adjusted. */
   readonly create?: string;
+  /** For the primitives of `create`. */
+  readonly completion?: Completion | undefined;
   readonly value?: AttributeLocation & { readonly text: string };
   readonly options?: { readonly kind: OptionKind; readonly values: Values };
   /** All operations of a primitive. */
@@ -37,19 +41,24 @@ export interface FormEdit {
   readonly members?: { readonly group: string; readonly list: readonly string[] };
 }
 
-export function applyFormEdit(cib: XmlElement, edit: FormEdit): ChangeResult {
-  const { create, value, options, operations, members } = edit;
-  if (create !== undefined) return createObjects(cib, create);
+export function applyFormEdit(cib: XmlElement, edit: FormEdit, now: Instant): ChangeResult {
+  const { create, completion, value, options, operations, members } = edit;
+  if (create !== undefined) {
+    const complete = (draft: Draft) =>
+      completion && completePrimitives(draft, listNewPrimitives(draft, completion.origin, now), completion);
+    return createObjects(cib, create, complete);
+  }
   if (value !== undefined) return { cib: setAttributeValue(cib, value, value.text || undefined) };
   if (options !== undefined) return setOptions(cib, options.kind, options.values);
   if (operations !== undefined) return setOperations(cib, operations.resource, operations.list);
   return members === undefined ? { cib } : setGroupMembers(cib, members.group, members.list);
 }
 
-function createObjects(cib: XmlElement, text: string): ChangeResult {
+function createObjects(cib: XmlElement, text: string, complete?: (draft: Draft) => unknown): ChangeResult {
   const draft = new Draft(cib);
   const [problem] = draft.load(text, 'create');
   if (problem !== undefined) return failWith([problem.word, problem.message].filter(Boolean).join(': '));
+  complete?.(draft);
   const adjustment = draft.adjustConstraints();
   return isExpectedFailure(adjustment) ? adjustment : { cib: draft.cib };
 }

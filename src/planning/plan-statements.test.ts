@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inject, startWithDc } from '../../test/support/clusters/paper-cluster.ts';
 import { now } from '../../test/support/clusters/planning-fixture.ts';
+import { REDIS } from '../core/crm-language/recipes/redis.ts';
+import { fillTemplate } from '../core/crm-language/recipes/templates.ts';
 import { rehearseLosses } from '../core/healing/node-losses.ts';
 import { listNewStarts } from '../core/rehearsal/forecast.ts';
 import { settle } from '../core/rehearsal/settle.ts';
@@ -38,7 +40,7 @@ for (const [verb, subject, stopped, reasons] of [
   test(`in a ${verb} of ${subject}, the stop of ${stopped} has only the reasons that cause it`, () => {
     const change = { steps: [{ verb, subject }] };
     assert.deepEqual(explainAction(`${stopped}_stop_0`, change), reasons);
-    assert.equal(planner.plan(change).effects.find(effect => effect.subject === stopped).cause, reasons[0]);
+    assert.equal(planner.plan(change).effects.find(effect => effect.subject === stopped).reason, reasons[0]);
   });
 
 test('a ban is no reason for a stop of all resources', () => {
@@ -65,9 +67,9 @@ test('a restarted resource does not count as a new one', () => {
   assert.deepEqual(listNewStarts(effects), ['mail']);
 });
 
-test('the plan of a deletion names the deletion as the cause of the stop, and keeps the released reason', () => {
+test('the plan of a deletion names the deletion as the cause of the stop', () => {
   const [stop] = planner.plan({ steps: [{ verb: 'delete', subject: 'web' }] }).effects;
-  assert.deepEqual([stop.cause, stop.reason], ['web is being deleted', 'node availability']);
+  assert.equal(stop.reason, 'web is being deleted');
 });
 
 test('the loss of a node is rehearsed after a cleanup in the draft', () => {
@@ -78,7 +80,7 @@ test('the loss of a node is rehearsed after a cleanup in the draft', () => {
   assert.deepEqual(afterFailure.loss({ nodes: ['a'], change }).inactive, []);
 });
 
-const redis = planner.recipe({ name: 'redis', values: { id: 'cache', ip: '192.0.2.9' } }).text;
+const redis = fillTemplate('redis', REDIS, { id: 'cache', ip: '192.0.2.9' }).text;
 
 test('the loss of a node names its assumption for a new promotable clone', () => {
   const expected = { nodes: ['a'], inactive: [], unscored: ['cache'] };

@@ -34,12 +34,14 @@ import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
 import { planStops } from './deletion-stops.ts';
+import { assumeFirstPings } from './first-pings.ts';
 import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
 import { judgeChange } from './risks/check.ts';
+import { listMixedReleaseRisks } from './risks/mixed-releases.ts';
 import type { Effort } from './risks/new-findings.ts';
 import type { Risk } from './risks/risk.ts';
-import { hideSecrets } from './secrets.ts';
+import { fillHiddenDigests, hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
 import { explainStops } from './stop-reasons.ts';
@@ -72,6 +74,8 @@ export interface PlanOptions {
   readonly isQuick?: boolean;
   /** The plan is that of the CIB itself, so no action counts as due anyway. */
   readonly isReplay?: boolean;
+  /** The change takes an earlier one back. */
+  readonly isUndo?: boolean;
   /** With it, the risks include the services that would no longer survive the loss of a node. */
   readonly effort?: Effort;
 }
@@ -89,14 +93,17 @@ export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProbl
   token: '',
 });
 
-export function createPlan(input: ScheduleInput, changed: XmlElement, options: PlanOptions = {}): Plan {
+export const createPlan = (input: ScheduleInput, changed: XmlElement, options: PlanOptions = {}): Plan =>
+  computePlan(...fillHiddenDigests(input, changed), options);
+
+function computePlan(input: ScheduleInput, changed: XmlElement, options: PlanOptions): Plan {
   const { error: problems = [], warning: warnings = [] } = checkChange(input.cib, changed);
   if (problems.length > 0) return createFailedPlan(input.cib, problems);
   const unknownNames =
     options.assumptions &&
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
-  const first = scheduleAfterStops(input, changed, options);
+  const first = scheduleAfterStops(input, assumeFirstPings(input, changed), options);
   const settled = options.isQuick ? undefined : settle(input, { begun: first });
   const transitions = settled?.transitions ?? first;
   const actions = collectActions(transitions, options.durations);
@@ -133,7 +140,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   });
   return {
     ...plan,
-    risks: judgement.risks,
+    risks: [...(options.isUndo ? [] : listMixedReleaseRisks(input.cib, changed)), ...judgement.risks],
     warnings: [...warnings, ...judgement.warnings],
     token: createToken(plan, options),
   };

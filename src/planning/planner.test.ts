@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startWithDc } from '../../test/support/clusters/paper-cluster.ts';
 import { BASE, define, now } from '../../test/support/clusters/planning-fixture.ts';
+import { adviseForUnit } from './agents/advice.ts';
 import { Planner } from './planner.ts';
 
 const STORAGE = `${BASE}primitive disk ocf:heartbeat:Filesystem\n${define('db')}`;
@@ -37,3 +38,15 @@ for (const [title, before, after, risk] of [
     const { risks } = new Planner({ cib: startWithDc(before, now), now }).plan({ text: after });
     assert.match(risks.map(({ message }) => message).join(), risk);
   });
+
+test("the text of the page's draft keeps a timeout advised, so a later ticket is refused", () => {
+  const planner = new Planner({ cib: startWithDc(BASE, now), now });
+  const completion = { origin: 'statement', advice: { 'systemd:ledger': adviseForUnit([]) } } as const;
+  const created = planner.edit({ create: 'primitive ledger systemd:ledger', completion });
+  const { text } = planner.edit({ text: created.text, create: 'rsc_ticket t site: ledger' });
+  const listRefused = (draft: string) =>
+    planner.plan({ text: draft }).risks.filter(({ isRefused }) => isRefused);
+
+  assert.match(listRefused(text)[0]?.message ?? '', /ledger could run at two sites/);
+  assert.deepEqual(listRefused(text.replace(/(op stop .*timeout=)100s/, '$130s')), []);
+});

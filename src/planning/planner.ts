@@ -28,6 +28,7 @@ import {
   type Change,
   type ChangeProblem,
   createWrite,
+  formatDraftText,
   formatText,
   getConfiguration,
   withConfiguration,
@@ -166,14 +167,14 @@ export class Planner {
   /** The text of the configuration before and after a change. */
   edit(change: Change & FormEdit) {
     const { cib, problems, warnings } = applyChange(this.#input.cib, change, this.#input.now);
-    const edited = problems.length > 0 ? { cib } : applyFormEdit(cib, change);
+    const edited = problems.length > 0 ? { cib } : applyFormEdit(cib, change, this.#input.now);
     const allProblems: readonly ChangeProblem[] = isExpectedFailure(edited)
       ? [{ message: edited.message }]
       : problems;
     return {
       version: formatConfigurationVersion(cib),
       base: this.text('crm'),
-      text: formatText('cib' in edited ? edited.cib : cib),
+      text: formatDraftText('cib' in edited ? edited.cib : cib, this.#input.cib),
       problems: allProblems,
       warnings,
     };
@@ -216,7 +217,7 @@ export class Planner {
     const plan =
       problems.length > 0
         ? createFailedPlan(cib, problems)
-        : createPlan(this.#input, cib, { ...change, effort: 'brief' });
+        : createPlan(this.#input, cib, { ...change, effort: 'brief', isUndo: change.undo !== undefined });
     return {
       plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
       write: createWrite(this.#input.cib, cib),

@@ -1,16 +1,22 @@
 import type { TargetCluster } from '../core/crm-language/recipes/definition.ts';
 import { findGatePlace } from '../core/health/gates.ts';
-import { listServices } from '../core/health/settings.ts';
-import { mayBeUnit } from '../core/model/known-agents.ts';
+import { indexResources, listPrimitiveIds } from '../core/health/ties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
+import { readParameters } from '../core/status/configuration/attribute-sets.ts';
 import { readQuorumRules } from '../core/status/voters.ts';
 
-const stripSuffix = (unit: string): string => unit.replace(/\.service$/, '');
+/** These provide a device, on which another resource has to mount a file system. */
+const DEVICE_AGENTS = /^(?:LVM.*|drbd|iscsi|Raid1|mdraid|crypt|rbd)$/;
 
-const findUnitOwner = (status: ClusterStatus, unit: string): string | undefined =>
-  listServices(status).find(
-    ([, { agent }]) => agent && mayBeUnit(agent) && stripSuffix(agent.type) === stripSuffix(unit),
-  )?.[0];
+function listMountPoints(status: ClusterStatus, id: string): readonly string[] | undefined {
+  const parts = listPrimitiveIds(status, id).flatMap(part => indexResources(status).get(part) ?? []);
+  const folders = parts
+    .filter(({ agent }) => agent?.type === 'Filesystem')
+    .flatMap(part => readParameters(status, part, undefined).get('directory') ?? []);
+  const hasOnlyDevices =
+    parts.length > 0 && parts.every(({ agent }) => DEVICE_AGENTS.test(agent?.type ?? ''));
+  return folders.length > 0 || hasOnlyDevices ? folders : undefined;
+}
 
 /** The facts that a recipe can depend on. */
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
@@ -20,7 +26,7 @@ export function describeTargetCluster(status: ClusterStatus): TargetCluster {
   const hasOneQuorum = voters.length > 1 && !readQuorumRules(voters).isTwoNode;
   return {
     hasOneQuorum,
-    findUnitOwner: unit => findUnitOwner(status, unit),
+    listMountPoints: resource => listMountPoints(status, resource),
     findGatePlace: service => findGatePlace(status, service),
   };
 }

@@ -1,6 +1,7 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
 
 import { memoize } from '../core/base/memoize.ts';
+import { dropUnfencingDigests } from '../core/cib/access/hide-secrets.ts';
 import { FENCED_FAILURES } from '../core/cib/healing-notes.ts';
 import { hideValues, SECRECY } from '../core/crm-language/format/hidden-values.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
@@ -11,23 +12,12 @@ import { getOperationDefinition } from '../core/status/configuration/operation-d
 import { digestDefinition } from '../core/status/fenced-failures.ts';
 import { findPlacedResource } from '../core/status/healing-settings.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { findPath } from '../core/xml/edit.ts';
 import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
-
-/** Digests of the parameters of devices that have unfenced a node. */
-const isUnfencingDigest = (pair: XmlElement): boolean =>
-  attribute(pair, 'name')?.startsWith('#digests-') === true;
 
 const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
   if (branch.name === 'lrm') return branch;
-  if (branch.name === 'transient_attributes') {
-    const sets = branch.children.map(set =>
-      withChildren(
-        set,
-        set.children.filter(pair => !isUnfencingDigest(pair)),
-      ),
-    );
-    return hideValues(withChildren(branch, sets), SECRECY);
-  }
+  if (branch.name === 'transient_attributes') return hideValues(dropUnfencingDigests(branch), SECRECY);
   if (!['cib', 'status', 'node_state'].includes(branch.name)) return hideValues(branch, SECRECY);
   return withChildren(branch, branch.children.map(hideInBranch));
 });
@@ -49,6 +39,23 @@ export function hideSecretsAndDigests(input: ClusterStatusInput): XmlElement {
     cib = replaceDigests(cib, readClusterStatus({ ...input, cib }), '');
   hiddenCibs.set(input.cib, cib);
   return cib;
+}
+
+const isHiddenDigest = (record: XmlElement): boolean => attribute(record, 'op-digest') === HIDDEN_VALUE;
+
+/**
+ * An account without secrets gets masks for some digests, and these match any parameters. So its plan for a changed parameter would lack
+ * the restart. Returns both CIBs with the digests of the present, hidden parameters.
+ */
+export function fillHiddenDigests<Input extends ClusterStatusInput>(
+  input: Input,
+  changed: XmlElement,
+): readonly [input: Input, changed: XmlElement] {
+  const history = child(input.cib, 'status');
+  if (history === undefined || findPath(history, isHiddenDigest) === undefined) return [input, changed];
+
+  const status = readClusterStatus(input);
+  return [{ ...input, cib: replaceDigests(input.cib, status, '') }, replaceDigests(changed, status, '')];
 }
 
 const HISTORY_PATH = new Set(['cib', 'status', 'node_state', 'lrm', 'lrm_resources', FENCED_FAILURES]);
@@ -73,8 +80,10 @@ function replaceResourceDigests(history: XmlElement, status: ClusterStatus, node
   if (resource === undefined || node === undefined) return history;
   const parameters = readParameters(status, resource, node);
   // The parameters of a deleted resource are unknown.
-  if (!resource.flags.removed && ![...parameters.values()].some(value => value.includes(HIDDEN_VALUE)))
-    return history;
+  const hasSecrets =
+    resource.flags.removed || [...parameters.values()].some(value => value.includes(HIDDEN_VALUE));
+  if (!hasSecrets && !history.children.some(isHiddenDigest)) return history;
+
   const entries = history.children.map(entry => {
     const { operation = '', interval, restartParameters, restartDigest } = new OperationRecord(entry);
     const query = { name: operation, interval, restartParameters, nodeAttributes: node.attributes };

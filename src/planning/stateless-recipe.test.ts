@@ -11,7 +11,9 @@ import { CibDraft } from '../core/injection/cib-draft.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { listPlannedActions } from '../core/rehearsal/timeline.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
+import { createPlan } from './plan.ts';
 import { Planner } from './planner.ts';
+import { listRefusals } from './risks/risk.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 const VALUES = { id: 'proxy', unit: 'haproxy', ip: '192.0.2.9', 'check-url': 'http://127.0.0.1:8404/alive' };
@@ -129,11 +131,17 @@ test('a check of the address itself is refused, in each spelling', () => {
 });
 
 test('a unit that a resource has already is refused', () => {
-  const planner = new Planner({ cib: startProxy(), now });
-  const fillSecond = unit => planner.recipe({ name: 'stateless', values: { ...VALUES, id: 'second', unit } });
+  const cib = startProxy();
+  const refuseSecond = unit => {
+    const { text } = fillNamedTemplate('stateless', { ...VALUES, id: 'second', ip: '192.0.2.10', unit });
+    return listRefusals(createPlan({ cib, now }, load(cib, text)).risks).map(({ message }) => message);
+  };
 
-  assert.match(fillSecond('haproxy.service').message, /^the resource proxy-unit has that unit already/);
-  assert.ok(fillSecond('nginx').ok);
+  assert.match(
+    refuseSecond('haproxy.service').join(),
+    /the resource proxy-unit has the unit haproxy already/,
+  );
+  assert.deepEqual(refuseSecond('nginx'), []);
 });
 
 test('the shell reads the number of nodes from its cluster', async context => {

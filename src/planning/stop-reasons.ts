@@ -1,4 +1,4 @@
-/** Pacemaker's summary gives "node availability" for nearly every stop, also for a requested one. Scripts read that reason, so a plan adds the cause beside it. */
+/** Pacemaker's summary gives "node availability" for nearly every stop, also for a requested one. A plan names the cause in its place. */
 
 import type { Effect } from '../core/rehearsal/effects.ts';
 import { formatReason } from '../core/report/explanation/reason-text.ts';
@@ -24,7 +24,7 @@ export function explainStops(
     if (effect.reason !== GENERAL_REASON || cluster === undefined) return effect;
     const resource = findResource(cluster, effect.subject);
     const cause = resource && explainStopped(startInquiry(cluster), resource).find(holdsOnAllNodes);
-    return cause === undefined ? effect : { ...effect, cause: formatReason(cause) };
+    return cause === undefined ? effect : { ...effect, reason: formatReason(cause) };
   });
 }
 

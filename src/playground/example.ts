@@ -2,11 +2,12 @@
 
 import { instant } from '../core/base/time.ts';
 import { emptyCib } from '../core/cib/empty.ts';
+import { Draft } from '../core/crm-language/draft.ts';
 import { setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../core/crm-language/objects.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { isPromotable, listMembers } from '../planning/apply-step.ts';
-import { applyChange } from '../planning/change.ts';
+import { applyChange, replaceText } from '../planning/change.ts';
 
 const MONITOR = 'op monitor interval=10s timeout=20s';
 
@@ -39,10 +40,10 @@ rsc_defaults rsc-options: resource-stickiness=100 migration-threshold=3
 
 /** A CIB without a status. Throws the first error of the text. */
 export function createCib(text: string): XmlElement {
-  const { cib, problems } = applyChange(emptyCib({ epoch: 1 }), { text }, instant(0));
-  const [problem] = problems;
+  const draft = new Draft(emptyCib({ epoch: 1 }));
+  const [problem] = replaceText(draft, text);
   if (problem !== undefined) throw new Error(`Line ${problem.line ?? 1}: ${problem.message}`);
-  return cib;
+  return draft.cib;
 }
 
 /** Adds three nodes if there are none, and the promotion scores that real agents would set. */

@@ -51,7 +51,7 @@ function formatPeer(peer: string): string {
 
 export function grantAccess(instance: Instance, { password, address, peers }: Access): void {
   writeSideFile(instance, 'pgpass', `*:*:*:${REPLICATION_ROLE}:${password}\n`);
-  // 0.7.0 announces this address.
+  // `own-address.ts` falls back on this address.
   writeSideFile(instance, 'address', `${address}\n`);
   includeRoleFile(instance);
   const hasSettings = existsSync(join(instance.configuration, 'postgresql.conf'));

@@ -162,7 +162,9 @@ async function runCommand(name: string, environment: Environment): Promise<numbe
     await awaitAs(job.instance.account, () => performArchiving(job));
   } else if (name === 'setup') {
     const { performSetup } = await import('./setup.ts');
-    process.stdout.write(JSON.stringify(await performSetup(JSON.parse(readFileSync(0, 'utf8')))));
+    const { parseSetupJob } = await import('./setup-messages.ts');
+    const facts = await performSetup(parseSetupJob(readFileSync(0, 'utf8')));
+    process.stdout.write(JSON.stringify(facts));
   } else if (name === 'resident')
     await serveMonitors((variables, action) => performAction(action, variables));
   else return performInOwnProcess(name, environment);

@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
-import type { Mark, Position } from '../core/postgresql/position.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { checkDataFolder } from './data-directory.ts';
 import { hasUsableData, readControl, readMark, readPassword } from './data-folder.ts';
@@ -16,56 +15,14 @@ import {
   disablesArchive,
   listUnarchivedPaths,
   needsRecovery,
-  type RecoveryEnd,
   readRecoveryEnd,
   readRecoveryError,
 } from './restored-copy.ts';
 import { findPostmaster, hasStandbySignal, listServerProcesses } from './server.ts';
 import { unlessUnreadable } from './settings-file.ts';
+import { type CopyFacts, FACTS_FORMAT } from './setup-messages.ts';
 import { findStoredPosition } from './stored-wal.ts';
 import { describeLostTablespace } from './tablespaces.ts';
-
-/** A host of 0.5.0 sends none of the optional fields. */
-export interface CopyFacts {
-  /** Rises when a job gets a field that an older host would ignore. */
-  readonly format?: number;
-  readonly pgdata: string;
-  readonly bindir: string;
-  readonly version: number;
-  readonly hasData: boolean;
-  readonly role: 'stopped' | 'standby' | 'primary';
-  readonly position: Position | undefined;
-  readonly mark: Mark | undefined;
-  /** The time of the last commit that a standby has applied since its start, or an empty text. */
-  readonly lastCommit: string;
-  readonly password: string | undefined;
-  /** They do not count for data that are replaced. */
-  readonly problems: readonly string[];
-  /** The login rules of the running server shut the agent out. It is among the problems, too. */
-  readonly refusedLogin?: string | undefined;
-  /** The folder beside the data. */
-  readonly side?: string;
-  /** Otherwise postgresql.conf is in the data folder. */
-  readonly hasSeparateSettings?: boolean;
-  /** The port of a server that accepts connections. */
-  readonly port?: number | undefined;
-  readonly isStreaming?: boolean;
-  /** Changes while a standby applies or receives WAL, and while a primary sends a copy or serves a rewind. */
-  readonly progress?: string;
-  /** A person has restored or promoted the copy. */
-  readonly isManual?: boolean;
-  /** A person has given the data up, and no repair has changed them yet. */
-  readonly isGivenUp?: boolean;
-  readonly hasLostTablespace?: boolean;
-  readonly needsRecovery?: boolean;
-  readonly recoveryError?: string;
-  /** How far the script has recovered these data. */
-  readonly recoveryEnd?: RecoveryEnd | undefined;
-  readonly unarchivedFiles?: number;
-  readonly unarchivedFolders?: readonly string[];
-  /** postgresql.auto.conf turns `archive_mode` off. */
-  readonly disablesArchive?: boolean;
-}
 
 const UNSAFE_SETTINGS = {
   fsync: ['off'],
@@ -131,7 +88,9 @@ function findRole(instance: Instance): CopyFacts['role'] {
   return hasStandbySignal(instance) || needsRecovery(instance) ? 'standby' : 'primary';
 }
 
-function inspectArchiving(instance: Instance): Partial<CopyFacts> {
+function inspectArchiving(
+  instance: Instance,
+): Pick<CopyFacts, 'unarchivedFiles' | 'unarchivedFolders' | 'disablesArchive'> {
   const paths = listUnarchivedPaths(instance);
   return {
     unarchivedFiles: paths.length,
@@ -169,7 +128,7 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
       `no copy can be made while ${instance.account.name} cannot read ${lostAndFound}: delete that folder`,
     );
   return {
-    format: 2,
+    format: FACTS_FORMAT,
     pgdata,
     bindir: instance.programs,
     version: Number(/\d+/.exec(runProgram(instance, ['postgres', '--version']))?.[0]),

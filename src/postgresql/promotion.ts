@@ -48,7 +48,7 @@ export async function endRecovery(context: Context): Promise<void> {
   if (!(await waitUntil(isPromoted, timeoutMs))) throw new Error('PostgreSQL has not ended its recovery');
   run.delete('stamp');
   const facts = readServerFacts(instance, timeoutMs);
-  // A server that 0.5.0 has started, and that cannot reload its settings, writes no stamp.
+  // A server that cannot reload its settings may write no stamp. Its timeline must not count as a person's work.
   addAccepted(instance, [facts.position.timeline]);
   endBorrowing(instance);
   await attempt(() => takeOverArchive(context, facts));

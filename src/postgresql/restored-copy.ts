@@ -1,4 +1,5 @@
 /** The steps of a restore to a point in time on a host. The cluster runs no copy meanwhile. */
+
 import { closeSync, existsSync, openSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatLsn, type Position } from '../core/postgresql/position.ts';
@@ -12,6 +13,7 @@ import { getLastLines, readConfigured, spawnAsServer, waitUntil } from './progra
 import { query } from './queries.ts';
 import { findNewTarget } from './recovery-targets.ts';
 import { findPostmaster } from './server.ts';
+import type { RecoveryEnd } from './setup-messages.ts';
 
 /** The files that wait for the archiver, and the backlog of a former primary. */
 export const listUnarchivedPaths = (instance: Instance): readonly string[] => [
@@ -91,15 +93,6 @@ export async function beginRecovery(instance: Instance): Promise<void> {
 export function readRecoveryError(instance: Instance): string {
   const text = readText(getLogPath(instance)) ?? '';
   return `${/(?:FATAL|PANIC): +(.*)/.exec(text)?.[1] ?? getLastLines(text)} (see ${getLogPath(instance)})`;
-}
-
-export interface RecoveryEnd {
-  /** It completes a sentence about the node. */
-  readonly text: string;
-  readonly isAtTarget: boolean;
-  readonly archiveError?: string | undefined;
-  /** The recovery has stayed on this timeline, past the place at which its history leaves it. */
-  readonly strayTimeline?: number | undefined;
 }
 
 /** If the first file of a timeline is missing, PostgreSQL replays that of its parent, with the WAL that has diverged. */

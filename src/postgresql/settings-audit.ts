@@ -1,4 +1,5 @@
 /** The administrator's settings and login rules on one host. Values can be passwords, so only their digests leave it. */
+
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { hasUsableData, readControl } from './data-folder.ts';
@@ -8,32 +9,9 @@ import { readConfigured } from './programs.ts';
 import { query } from './queries.ts';
 import { isAgentSettingsFile, REPLICATION_ROLE } from './settings.ts';
 import { unlessUnreadable } from './settings-file.ts';
+import type { SettingsAudit } from './setup-messages.ts';
 
 type Digests = Readonly<Record<string, string>>;
-
-/** A host of 0.6.0 sends none of the optional fields. */
-export interface SettingsAudit {
-  /** The digests of `EQUAL_SETTINGS`. Empty if the files cannot be read. */
-  readonly settings: Digests;
-  /** The other settings in the files of a running server, without `local.conf`. */
-  readonly furtherSettings?: Digests | undefined;
-  /** The digests of a running server's login rules, by the usual name of their file. */
-  readonly loginRules?: Digests | undefined;
-  /** Whether pg_hba.conf of a running server has lines for the role of the replication. */
-  readonly admitsPeers?: boolean | undefined;
-  /** The addresses in those lines. Absent if a line has a name or a whole network, and on a host of 0.7.0. */
-  readonly peerAddresses?: readonly string[] | undefined;
-  /** The places of the login rules with which a running server would not start again. Their errors can quote a password. */
-  readonly refusedRules?: readonly string[] | undefined;
-  /** Their value in the files does not apply before a restart. */
-  readonly pendingSettings: readonly string[];
-  /** Limits such as `max_connections` that are lower than those of the data, which a start by the agent keeps. */
-  readonly loweredLimits?: readonly string[];
-  readonly hasSlotName?: boolean;
-  /** The collector writes the log of the server into the data folder. */
-  readonly logsIntoData?: boolean;
-  readonly archives: boolean;
-}
 
 /** With another value on the next primary, a failover ends the archiving, or shuts clients out. */
 const EQUAL_SETTINGS = [

@@ -1,54 +1,21 @@
 /** The part of the scripts for PostgreSQL that runs on each host. Each step can be repeated. */
+
 import { existsSync, lchownSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Address } from '../core/postgresql/decision.ts';
-import { type Access, findRefusal, grantAccess, listSourceAddresses } from './access.ts';
+import { findRefusal, grantAccess, listSourceAddresses } from './access.ts';
 import { awaitAs, runAsRoot } from './account.ts';
-import { type Audit, auditHost } from './audit.ts';
+import { auditHost } from './audit.ts';
 import { getSidePath, hasSideFile } from './data-folder.ts';
 import { saveVariables, selectUnsaved } from './environment.ts';
 import { deleteDurably } from './files.ts';
 import { requestFreeTimeline } from './free-timeline.ts';
-import { type CopyFacts, inspectCopy, listLostOptions } from './host-facts.ts';
-import { findInstance, type Instance, listDataFolders, type Parameters } from './instance.ts';
+import { inspectCopy, listLostOptions } from './host-facts.ts';
+import { findInstance, type Instance, listDataFolders } from './instance.ts';
 import { acceptTimelines, giveUpData } from './manual-work.ts';
 import { archivePresentWal, beginRecovery } from './restored-copy.ts';
 import { stopServer } from './server.ts';
+import type { HostFacts, SetupJob } from './setup-messages.ts';
 import { disableOwnUnits, findVariables, listStarters } from './units.ts';
-
-interface Questions {
-  readonly audits?: boolean;
-  /** The cluster is about to manage the server. */
-  readonly checksOptions?: boolean;
-  /** The addresses or names of the other nodes. */
-  readonly routesTo?: readonly string[];
-  readonly connectsTo?: Address | undefined;
-}
-
-/** In the order in which they are made. */
-interface Changes {
-  readonly access?: Access;
-  /** The cluster does not manage this server yet. */
-  readonly stopsServer?: boolean;
-  readonly restoreStep?: 'archive' | 'recover' | 'stop';
-  /** The archive can have timelines that this copy lacks. */
-  readonly seeksFreeTimeline?: boolean;
-  readonly givesUp?: 'data' | 'mark' | undefined;
-  /** The data that are given up are deleted before their copy. */
-  readonly deletesOld?: boolean;
-  /** The timelines of the copy are no longer a conflict. */
-  readonly accepts?: boolean;
-}
-
-export type SetupJob = Parameters & Questions & Changes;
-
-export interface HostFacts extends CopyFacts {
-  readonly audit?: Audit | undefined;
-  /** The answer to `routesTo`: the addresses from which the host connects. */
-  readonly sources?: readonly string[];
-  /** The answer to `connectsTo`: why the connection has failed. */
-  readonly refusal?: string | undefined;
-}
 
 const STOP_PATIENCE_MS = 120_000;
 
@@ -80,7 +47,7 @@ export async function performSetup(job: SetupJob): Promise<HostFacts> {
   });
 }
 
-async function makeChanges(instance: Instance, job: Changes): Promise<void> {
+async function makeChanges(instance: Instance, job: SetupJob): Promise<void> {
   if (job.access !== undefined || job.stopsServer) createSideFolder(instance);
   if (job.access !== undefined) grantAccess(instance, job.access);
   if (job.stopsServer) await takeFromSystemd(instance);

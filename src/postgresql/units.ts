@@ -1,50 +1,19 @@
 /** The units of systemd that start a copy. With one of them, a fenced primary would boot writable beside its successor. */
 
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { AGENT } from '../core/postgresql/attributes.ts';
 import { readProcessFile } from '../system/process-table.ts';
-import {
-  listQueryWords,
-  parseUnitProperties,
-  type UnitProperties,
-} from '../system/systemd/unit-properties.ts';
+import type { UnitProperties } from '../system/systemd/unit-properties.ts';
 import { runAsRoot } from './account.ts';
 import type { Variables } from './environment.ts';
 import { listFolder, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
-import { getLastLines } from './programs.ts';
 import { findPostmaster } from './server.ts';
+import type { Starter } from './setup-messages.ts';
 import { expandHome, namesCopy, readSmallFile, STARTS_SERVER } from './start-commands.ts';
-
-export interface Starter {
-  readonly name: string;
-  /** It runs nothing but this server, so the set-up may disable it. */
-  readonly isOwn: boolean;
-  readonly isEnabled: boolean;
-  /** Enabled services that start it, also while it is disabled. */
-  readonly dependents: readonly string[];
-}
+import { disableUnits, isEnabled, readUnits, runSystemctl } from './systemd.ts';
 
 const OF_DISTRIBUTION = /^postgresql(?:-?\d+)?(?:@.+)?\.service$/;
-
-const runSystemctl = (...words: readonly string[]) =>
-  runAsRoot(() => spawnSync('systemctl', words, { encoding: 'utf8', timeout: 300_000, maxBuffer: 2 ** 26 }));
-
-/** A host without systemd has no units. */
-function readUnits(names: readonly string[]): readonly UnitProperties[] {
-  const replies = [...new Set(names)].map(name =>
-    runAsRoot(() => spawnSync('busctl', listQueryWords(name), { encoding: 'utf8', timeout: 30_000 })),
-  );
-  const units = replies.map(({ stdout }) => parseUnitProperties(stdout ?? '')).filter(unit => unit.has('Id'));
-  const [first] = replies;
-  // An unseen unit could start a second primary.
-  if (first !== undefined && units.length === 0 && runSystemctl('list-units', '--no-legend').stdout)
-    throw new Error(
-      `cannot read the units of systemd: ${first.error?.message ?? getLastLines(first.stderr)}`,
-    );
-  return units;
-}
 
 /** Each enabled service is loaded. Of the others, only those of PostgreSQL and of the administrator count: all would take seconds. */
 function listServices(): readonly string[] {
@@ -84,11 +53,6 @@ function startsData(instance: Instance, unit: UnitProperties): boolean {
 const getNotePath = ({ side }: Instance): string => join(side, 'units');
 const readDisabled = (instance: Instance): readonly string[] =>
   readText(getNotePath(instance))?.match(/\S+/g) ?? [];
-
-/** A generator enables rc.local at each boot. Debian's does so for the servers with `auto` in start.conf, which has its own check. */
-const isEnabled = (unit: UnitProperties): boolean =>
-  unit.getText('UnitFileState') === 'enabled' ||
-  (unit.getText('UnitFileState') === 'enabled-runtime' && !unit.getText('Id').startsWith('postgresql@'));
 
 export function listStarters(instance: Instance): readonly Starter[] {
   const debianUnits = instance.debianName === undefined ? [] : [`postgresql@${instance.debianName}.service`];
@@ -136,7 +100,5 @@ export function disableOwnUnits(instance: Instance, starters: readonly Starter[]
     );
   if (names.length === 0) return;
   writeDurably(getNotePath(instance), `${[...new Set([...readDisabled(instance), ...names])].join('\n')}\n`);
-  const { status, stderr, error } = runSystemctl('disable', '--now', ...names);
-  if (status !== 0)
-    throw new Error(`cannot disable ${names.join(', ')}: ${error?.message ?? getLastLines(stderr)}`);
+  disableUnits(names);
 }

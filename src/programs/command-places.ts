@@ -8,11 +8,18 @@ import type { CommandLine, OptionDefinitions } from '../tools/shared/command-lin
 /**
  * - `process`: in a process of its own.
  * - `daemon`: inside `pacemakerd`.
+ * - `daemon-in-turn`: there, in the queue of `query-turns.ts`. Its work grows with the CIB.
  * - `daemon-in-zone`: there, if the caller has the time zone of the daemon.
  * - `daemon-with-status`: there, if it has that zone. It computes the status of the cluster: see `status-queries.ts`.
  * - `daemon-if-small`: the same, but only for a small CIB. No agent needs this command, so it must not delay the daemon.
  */
-export type Place = 'process' | 'daemon' | 'daemon-in-zone' | 'daemon-with-status' | 'daemon-if-small';
+export type Place =
+  | 'process'
+  | 'daemon'
+  | 'daemon-in-turn'
+  | 'daemon-in-zone'
+  | 'daemon-with-status'
+  | 'daemon-if-small';
 
 export type FindPlace = (commandLine: CommandLine<OptionDefinitions>, command: Command) => Place;
 
@@ -35,6 +42,11 @@ const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'x
 /** Places a tool that only sends requests: in the daemon, unless an option needs the caller's own process. */
 export const placePlainTool: FindPlace = ({ givenOptions }) =>
   givenOptions.some(option => CALLER_OPTIONS.has(option)) ? 'process' : 'daemon';
+
+export const placeCibCommand: FindPlace = (commandLine, command) => {
+  const place = placePlainTool(commandLine, command);
+  return place === 'daemon' && commandLine.givenOptions.includes('query') ? 'daemon-in-turn' : place;
+};
 
 const RESOURCE_CALLS_OF_AGENTS = [
   { commands: 'fail hint locate', options: 'resource node quiet' },

@@ -25,11 +25,13 @@ import { tool as stonithAdmin } from '../tools/stonith-admin.ts';
 import {
   type FindPlace,
   placeAdminCommand,
+  placeCibCommand,
   placeFencerCommand,
   placePlainTool,
   placeResourceCommand,
   placeStatusCommand,
 } from './command-places.ts';
+import { waitForFirstTurn } from './query-turns.ts';
 import { prepareQuery, sharesTimeZone } from './status-queries.ts';
 
 type Run = (command: Command, client: LocalClient) => CommandRun;
@@ -46,6 +48,10 @@ function createRun<Options extends ToolOptions>(
 
     if (place === 'process') return undefined;
     if (place === 'daemon') return execute(tool, command, client);
+    if (place === 'daemon-in-turn')
+      return waitForFirstTurn(command).then(isWanted =>
+        isWanted ? execute(tool, command, client) : undefined,
+      );
     if (!sharesTimeZone(command.environment)) return undefined;
     if (place === 'daemon-in-zone') return execute(tool, command, client);
 
@@ -98,7 +104,7 @@ function parseValidLine(
 
 const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['attrd_updater', createRun(attrdUpdater)],
-  ['cibadmin', createRun(cibadmin)],
+  ['cibadmin', createRun(cibadmin, placeCibCommand)],
   ['crm_attribute', createRun(crmAttribute)],
   ['crm_failcount', createRun(crmFailcount)],
   ['crm_master', createRun(crmMaster)],

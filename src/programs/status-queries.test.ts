@@ -10,6 +10,8 @@ import { runTool } from './run-tool.ts';
 
 const CIB = createLargeCib({ nodes: 2, resources: 2, kind: 'primitives', isRunning: true });
 
+const AGENT = { OCF_RESOURCE_INSTANCE: 'database' };
+
 const configure = (xml: string): XmlElement =>
   performCall(
     CIB,
@@ -20,7 +22,7 @@ const configure = (xml: string): XmlElement =>
 /** `undefined` if the command needs a process. */
 async function query(
   line: string,
-  { cib = CIB, user = 'root', ...variables } = {},
+  { cib = CIB, user = 'root', hasClientEnded = () => false, ...variables } = {},
 ): Promise<string | undefined> {
   const [name, ...args] = line.split(' ');
   const environment = {
@@ -33,7 +35,9 @@ async function query(
     body.kind === 'cib'
       ? performCall(cib, body, {}, { user: { name: user, groups: [] }, now: 0 })
       : { ok: true };
-  return (await runTool({ name, args, environment }, { request }))?.output.map(({ text }) => text).join('');
+  return (await runTool({ name, args, environment, hasClientEnded }, { request }))?.output
+    .map(({ text }) => text)
+    .join('');
 }
 
 test('after a query of root, the output for another user lacks the resources and parameters that an ACL denies', async () => {
@@ -96,7 +100,49 @@ test('other commands of crm_resource cannot hide behind --get-parameter', async 
 test('the event loop turns between the three steps of crm_mon, and parallel calls end one after the other', async () => {
   let turn = 0;
   const ends: number[] = [];
-  for (let i = 0; i < 3; i += 1) void query('crm_mon -1X').then(() => ends.push(turn));
+  for (let i = 0; i < 3; i += 1) void query('crm_mon -1X', AGENT).then(() => ends.push(turn));
   for (; ends.length < 3; turn += 1) await nextTurn();
   assert.deepEqual(ends, [2, 5, 8]);
+});
+
+const QUERIES = ['crm_mon -1X', 'crm_resource -r rsc0 --locate', 'cibadmin -Q'];
+
+test('a query whose caller has ended in the queue is not computed', async () => {
+  for (const line of QUERIES) {
+    let hasEnded = false;
+    const abandoned = query(line, { hasClientEnded: () => hasEnded });
+    const awaited = query(line);
+    hasEnded = true;
+    assert.equal(await abandoned, undefined, line);
+    assert.match(await awaited, /rsc0/, line);
+  }
+});
+
+/** Starts the queries in this order, and returns their callers in the order of the answers. */
+async function listAnswered(line: string, callers: readonly ('agent' | 'person')[]): Promise<string[]> {
+  const answered: string[] = [];
+  await Promise.all(
+    callers.map(caller => query(line, caller === 'agent' ? AGENT : {}).then(() => answered.push(caller))),
+  );
+  return answered;
+}
+
+test('the query of an agent passes all that wait', async () => {
+  for (const line of QUERIES) {
+    const answered = await listAnswered(line, [...Array(20).fill('person'), 'agent']);
+    assert.equal(answered[0], 'agent', line);
+  }
+});
+
+test('agents that never rest still leave turns to a person', async () => {
+  const answered = await listAnswered('crm_mon -1X', ['person', ...Array(30).fill('agent')]);
+  assert.equal(answered.indexOf('person'), 9);
+});
+
+test('a turn without a query follows each step for a person, so that the daemon accepts waiting callers', async () => {
+  let turn = 0;
+  const ends: number[] = [];
+  for (let i = 0; i < 3; i += 1) void query('cibadmin -Q').then(() => ends.push(turn));
+  for (; ends.length < 3; turn += 1) await nextTurn();
+  assert.deepEqual(ends, [1, 3, 5]);
 });

@@ -9,6 +9,7 @@ import type { LocalClient } from '../host/ipc/client-listener.ts';
 import type { Command } from '../host/ipc/command-listener.ts';
 import { localNow } from '../system/clock.ts';
 import type { DaemonServices } from '../tools/shared/tool.ts';
+import { waitForFirstTurn, waitForNextTurn } from './query-turns.ts';
 
 /** Longer than the usual interval of a monitor. */
 const KEEP_HISTORIES_MS = 65_000;
@@ -20,21 +21,23 @@ const SMALL_CIB_LENGTH = 512 * 1024;
 export const sharesTimeZone = ({ TZ, zone_offset: offset }: Command['environment']): boolean =>
   TZ === process.env.TZ && Number(offset) === localNow().zoneOffset;
 
-/** Returns `undefined` if the query has to run in a process of its own. */
+/** Returns `undefined` if the query has to run in a process of its own, or if its caller has ended. */
 export async function prepareQuery(
-  { environment }: Command,
+  command: Command,
   client: LocalClient,
   { needsSmallCib }: { readonly needsSmallCib: boolean },
 ): Promise<DaemonServices | undefined> {
-  await takeTurn('last');
+  const isWanted = await waitForFirstTurn(command);
+  if (!isWanted) return undefined;
+
   const { ok, output: cib } = await client.request({ kind: 'cib', operation: 'query', local: true });
   if (!ok || cib === undefined || hasManyInstances(cib)) return undefined;
   if (needsSmallCib && estimateLength(cib) > SMALL_CIB_LENGTH) return undefined;
 
-  const { piped_cib: text } = environment;
+  const { piped_cib: text } = command.environment;
   const cibFile = text === undefined ? undefined : recognizeCopy(cib, text);
   if (text !== undefined && cibFile === undefined) return undefined;
-  return { readStatus, pause: () => takeTurn('next'), cibFile };
+  return { readStatus, pause: () => waitForNextTurn(command), cibFile };
 }
 
 /** The agents galera and redis pipe the output of `cibadmin -Q` to `crm_mon`, without its schema. The daemon evaluates no other file. */
@@ -55,19 +58,4 @@ function readStatus(input: ClusterStatusInput): ClusterStatus {
     previousHistories = undefined;
   }, KEEP_HISTORIES_MS).unref();
   return status;
-}
-
-const waitingSteps: (() => void)[] = [];
-
-/** Each turn of the event loop runs one step of one query. A query that has begun goes `next`, which frees its memory. */
-function takeTurn(place: 'next' | 'last'): Promise<void> {
-  if (waitingSteps.length === 0) setImmediate(runStep);
-  return new Promise(resolve =>
-    place === 'next' ? waitingSteps.unshift(resolve) : waitingSteps.push(resolve),
-  );
-}
-
-function runStep(): void {
-  waitingSteps.shift()?.();
-  if (waitingSteps.length > 0) setImmediate(runStep);
 }

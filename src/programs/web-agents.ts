@@ -7,9 +7,13 @@ import type { Trial } from '../core/api/inventory.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { hideInOutput } from '../core/model/secrets.ts';
+import type { UnitLimits } from '../core/model/unit-limits.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
+import { toUnitName } from '../host/agents/systemd-unit.ts';
 import { formatTime } from '../host/agents/time-format.ts';
 import { now, systemTime } from '../system/clock.ts';
+import { readUnitLimits } from '../system/systemd/unit-limits.ts';
+import { listQueryWords, parseUnitProperties } from '../system/systemd/unit-properties.ts';
 import { parseAgent } from '../tools/resource/agents.ts';
 import { searchAgents, searchProgram, searchUnits } from '../tools/shared/agent-search.ts';
 import { readAgentMetadata } from '../tools/shared/installed-agents.ts';
@@ -17,6 +21,7 @@ import { runAgent } from '../tools/shared/run-agent.ts';
 import type { Agents } from '../web/services.ts';
 
 const LIST_AGE_MS = 60_000;
+const UNIT_TIMEOUT_MS = 5000;
 const VALIDATION_TIMEOUT_MS = 20_000;
 
 export const createAgents = (environment: Environment): Agents => ({
@@ -26,6 +31,7 @@ export const createAgents = (environment: Environment): Agents => ({
     const agent = parseAgent(name);
     return agent && readAgentMetadata(agent, environment);
   },
+  readUnitLimits: unit => requestUnitLimits(unit, environment),
   validate: primitive => validateParameters(primitive, environment),
   isProgram: searchProgram,
   runBooth: args => runBooth(args, environment),
@@ -45,6 +51,16 @@ function createLister(list: Agents['list']): Agents['list'] {
     return last.names;
   };
 }
+
+const requestUnitLimits = (unit: string, { PATH }: Environment): Promise<UnitLimits | undefined> =>
+  promisify(execFile)('busctl', listQueryWords(toUnitName(unit)), {
+    env: { PATH },
+    timeout: UNIT_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  }).then(
+    ({ stdout }) => readUnitLimits(parseUnitProperties(stdout)),
+    () => undefined,
+  );
 
 async function validateParameters(
   { id, agent: name, parameters }: Parameters<Agents['validate']>[0],

@@ -194,7 +194,7 @@ export const BUGS: readonly Bug[] = [
   },
   {
     name: 'attempt-taken-for-well',
-    description: 'a failed service counts as well during its next start, as in release 0.5.0',
+    description: 'a failed service counts as well during its next start',
     faults: { 'end-service': 1 },
     supervisorEvent: event => {
       if (event.kind !== 'transition-computed' || event.result.services === undefined) return [event];
@@ -204,7 +204,7 @@ export const BUGS: readonly Bug[] = [
   },
   {
     name: 'crash-loop-taken-for-well',
-    description: 'each start ends a crash loop, as in release 0.5.0',
+    description: 'each start ends a crash loop',
     faults: { 'end-service': 1 },
     supervisorEvent: event => {
       if (event.kind !== 'transition-computed' || event.result.services === undefined) return [event];

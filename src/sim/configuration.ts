@@ -256,16 +256,17 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
 function fenceDeviceElement(
   id: string,
   targets: readonly string[],
-  { unfencing, faults, selfHeal }: Settings,
+  { unfencing, faults, selfHeal, splitsReboots }: Settings,
 ): XmlElement {
   const replacements = faults['replace-host'] === undefined ? [] : targets.map(replacementOf);
   const set = `${id}-params`;
   const meta = `${id}-meta`;
   const monitor = element('op', { id: `${id}-monitor`, name: 'monitor', interval: '30s' });
-  return element('primitive', { id, class: 'stonith', type: 'fence_sim' }, [
+  return element('primitive', { id, class: 'stonith', type: splitsReboots ? 'fence_ipmilan' : 'fence_sim' }, [
     element('instance_attributes', { id: set }, [
       nvpair(set, 'pcmk_host_list', [...targets, ...replacements].join(' ')),
       nvpair(set, 'pcmk_host_check', 'static-list'),
+      ...(splitsReboots ? [nvpair(set, 'method', 'onoff')] : []),
     ]),
     element('meta_attributes', { id: meta }, [
       nvpair(meta, 'resource-stickiness', 1),

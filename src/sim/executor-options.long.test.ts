@@ -39,13 +39,14 @@ test('the history dates a downtime from its hint', () => {
 test('a change of the options reaches the executor, also one during a restart of pacemakerd', () => {
   const cluster = createCluster('early-monitor=true');
   const node = cluster.node('node3');
-  assert.deepEqual(node.executor.process.state.options, { shop: { monitorsEarly: true } });
+  const defaults = { ip: { verifiesStop: true } };
+  assert.deepEqual(node.executor.process.state.options, { ...defaults, shop: { monitorsEarly: true } });
   node.endSupervisor(false);
   cluster.change(
     'primitive shop ocf:heartbeat:anything op monitor interval=60s timeout=20s op stop timeout=200s',
   );
   cluster.run(20_000);
-  assert.deepEqual(node.executor.process.state.options, {});
+  assert.deepEqual(node.executor.process.state.options, defaults);
 });
 
 test('a stalled monitor is an event on all nodes, and restarts nothing', () => {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
-import { OUTDATED_PEERS } from '../core/cib/healing-notes.ts';
 import { EMPTY_RECORD, MAX_EVENTS, mergeEvents } from '../core/events/record.ts';
 import { heal } from '../core/healing/heal.ts';
 import { withAttribute } from '../core/xml/element.ts';
@@ -38,7 +37,6 @@ test('a clock that was set back a day does not prolong the pause', () => {
 });
 
 for (const [hold, edited] of [
-  ['outdated-peer', withAttribute(cib, OUTDATED_PEERS, 'n2')],
   ['no-quorum', withAttribute(cib, 'have-quorum', '0')],
   ['maintenance', edit('property maintenance-mode=true')],
   ['unmanaged', edit(`${WEB} meta is-managed=false`)],

@@ -180,6 +180,8 @@ export interface Settings {
   readonly unfencing: boolean;
   /** The fence devices cut a node off from its storage, and leave it running. Requires `unfencing`. */
   readonly fabricFencing?: boolean;
+  /** The fencer runs a reboot as `off` and a later `on`. No seed draws this: `split-reboots.long.test.ts` sets it. */
+  readonly splitsReboots?: boolean;
   /** The nodes have watchdogs instead of fence devices. */
   readonly watchdogs: boolean;
   readonly noQuorumPolicy: 'stop' | 'freeze' | 'ignore' | 'demote' | 'fence';

@@ -11,9 +11,9 @@ import { listProcesses } from './process-table.ts';
 const SYSTEMD_FOLDER = '/run/systemd/system';
 const SYSTEMCTL_TIMEOUT_MS = 2000;
 
-/** Returns whether this `pacemakerd` follows another one. Release 0.3.0 has only its socket. */
-export function createRestartMark({ restartMark, clientSocket }: NodePaths): boolean {
-  const isRestart = existsSync(restartMark) || existsSync(clientSocket);
+/** Returns whether this `pacemakerd` follows another one. */
+export function createRestartMark({ restartMark }: NodePaths): boolean {
+  const isRestart = existsSync(restartMark);
   try {
     mkdirSync(dirname(restartMark), { recursive: true });
     writeFileSync(restartMark, '');

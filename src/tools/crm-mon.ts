@@ -70,14 +70,13 @@ async function printSimpleStatus(
   report: Report,
   invocation: Invocation,
 ): Promise<ExitCode> {
-  const { cib, fencing, isLive } = await readSnapshot(file, report, invocation).catch(error =>
+  const { cib, fencing, isLive, stalledNode } = await readSnapshot(file, report, invocation).catch(error =>
     reportCritical(error, report),
   );
   const status = readClusterStatus({ cib, ...hostTime() });
   const failovers = isLive || isOwnFile(status) ? (await loadJudge(invocation, file))(status) : undefined;
-  report.line(
-    simpleStatus(status, failovers && listLineProblems(createOverview(status, fencing, { failovers }))),
-  );
+  const overview = failovers && createOverview(status, fencing, { failovers, stalledNode });
+  report.line(simpleStatus(status, overview && listLineProblems(overview)));
   return 'ok';
 }
 

@@ -1,3 +1,4 @@
+import { REFUSAL_TEXTS } from '../core/cib/call.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { hostTime } from '../system/clock.ts';
@@ -124,6 +125,9 @@ export const tool: Tool<Options> = {
 function withExitMessage(error: unknown): unknown {
   // The description of its status, "Internal software bug", would hide the reason, such as a limit.
   if (error instanceof RefusalError && error.kind === 'invalid') return error;
+  // The reason of such a denial has the command that grants more.
+  if (error instanceof RefusalError && error.kind === 'denied' && error.reason !== REFUSAL_TEXTS.denied)
+    return operationError(error.exit, undefined, [error.reason]);
   if (error instanceof OperationError) return operationError(error.exit, undefined, error.details);
   if (!(error instanceof ConnectionError)) return error;
   return new ToolError(error.exit, `${error.message}\n${operationError(error.exit).message}`);

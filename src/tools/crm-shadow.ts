@@ -205,7 +205,7 @@ async function commitShadow(shadow: Shadow): Promise<ExitCode> {
     shadow.report.error(`${tag ?? 'element'} ${element ?? ''}: ${message}`, { bare: true });
   throw new ToolError(
     refusalExitCode(reply.refusal),
-    `Could not commit shadow instance '${name}' to the CIB: ${refusalMessage(reply.refusal, ['timeout', 'not-connected'].includes(reply.refusal) ? reply.message : '')}`,
+    `Could not commit shadow instance '${name}' to the CIB: ${refusalMessage(reply.refusal, ['timeout', 'not-connected', 'denied', 'invalid'].includes(reply.refusal) ? reply.message : '')}`,
   );
 }
 

@@ -47,7 +47,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ['configure', 'GET log'],
   ['configure', 'GET report'],
   ['configure', 'POST nodes/trug/fence'],
-  ['configure', 'POST nodes/trug/confirm'],
+  ['configure', 'POST nodes/trug/confirm?force'],
   ['all', 'POST changes', { update: 'role mine write xpath:"/cib"' }],
   ['all', 'POST tokens', { name: 'more', role: 'all', expires }],
   ['all', 'DELETE tokens/other'],

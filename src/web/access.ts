@@ -9,7 +9,8 @@ import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
 import { ABILITIES, type Ability } from '../core/api/inventory.ts';
-import { readPermissions } from '../core/cib/access/permissions.ts';
+import { explainLimit } from '../core/cib/access/limit.ts';
+import { mayWriteAnything, readPermissions } from '../core/cib/access/permissions.ts';
 import { canWriteSection } from '../core/cib/access/write-access.ts';
 import { ROLES } from '../core/crm-language/acl-roles.ts';
 import type { User } from '../core/messages/client.ts';
@@ -173,8 +174,8 @@ export function requireWriteAccess(caller: Caller, section: string): void {
 
 export function requireAnyWriteAccess(caller: Caller): void {
   const { user: name, groups } = caller.user;
-  const permissions = readPermissions(requireCib(caller), { name, groups }, caller.cluster.clock().now);
-  if (permissions?.every(({ kind }) => kind !== 'write')) deny(caller, 'change the cluster');
+  if (!mayWriteAnything(requireCib(caller), { name, groups }, caller.cluster.clock().now))
+    deny(caller, 'change the cluster');
 }
 
 const SECTION_ABILITIES = [
@@ -200,6 +201,8 @@ export function listAbilities({ cluster, user: { user: name, groups } }: Caller)
   ];
 }
 
-function deny({ user }: Caller, action: string): never {
-  throw new ApiError(403, 'denied', `${user.user} has no permission to ${action}`);
+function deny({ user: { user: name, groups }, cluster }: Caller, action: string): never {
+  const reason = cluster.cib && explainLimit(cluster.cib, { name, groups }, cluster.clock().now);
+  const message = `${name} has no permission to ${action}`;
+  throw new ApiError(403, 'denied', reason === undefined ? message : `${message}: ${reason}`);
 }

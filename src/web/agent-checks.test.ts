@@ -36,11 +36,29 @@ test('a plan and a commit have the warnings of the shell about agents, parameter
     ],
   ])
     assert.match(await plan(update), warning);
-  const { body } = await call('POST changes', {
-    body: { update: 'primitive db ocf:test:Echo params wort=x' },
-  });
-  assert.equal(body.isCommitted, true);
-  assert.match(listWarnings(body.plan), /^db: it is running, .* rejects the new parameters: no word\n/);
+});
+
+test('the API refuses a known harm and changes nothing, unless the commit is forced', async context => {
+  const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));
+  const body = { update: 'primitive files ocf:heartbeat:Filesystem params device=/dev/sdb directory=/srv' };
+  const hasFiles = async () => (await call('GET configuration')).body.includes('/dev/sdb');
+
+  const planned = await call('POST changes?plan', { body });
+  assert.equal(planned.body.plan.risks[0].isRefused, true);
+
+  const refused = await call('POST changes', { body });
+  assert.equal(refused.status, 409);
+  assert.match(refused.body.problems[0].message, /^files: \/dev\/sdb can be another disk/);
+  assert.equal(await hasFiles(), false);
+
+  assert.equal((await call('POST changes?force', { body })).body.isCommitted, true);
+  assert.equal(await hasFiles(), true);
+});
+
+test('parameters that the agent of a running service rejects are a risk', async context => {
+  const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));
+  const { body } = await call('POST plan', { body: { update: 'primitive db ocf:test:Echo params wort=x' } });
+  assert.match(body.risks[0].message, /^db is running, .* rejects the new parameters:\nno word$/);
 });
 
 test('no agent runs for the plan of a user without write access to resources', async context => {
@@ -74,4 +92,21 @@ test('the API refuses a file whose new route is rejected, but runs no agent that
   );
   const elsewhere = await call('POST apply?plan', { body: `${route}\nlocation l net -inf: pannier` });
   assert.deepEqual(elsewhere.body.refused, []);
+});
+
+test("a plan names a stop timeout below the unit's limit, and the advice for that unit has enough", async context => {
+  const { call } = await startServer(context);
+  const listRisks = async (operations: string): Promise<string> => {
+    const { body } = await call('POST plan', {
+      body: { update: `primitive a systemd:echo@a ${operations}` },
+    });
+    return body.risks.map(({ message }) => message).join('\n');
+  };
+  assert.match(await listRisks(''), /systemd on \w+ gives a 300 s to stop, but its stop timeout is 20 s/);
+
+  const { advice } = (await call('GET agents/systemd:echo@a')).body;
+  const { timeout } = advice.operations.find(({ name }) => name === 'stop');
+  assert.equal(timeout, '310s');
+  assert.equal(await listRisks(`op stop timeout=${timeout}`), '');
+  assert.equal((await call('GET agents/systemd:missing')).status, 404);
 });

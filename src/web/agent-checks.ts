@@ -10,6 +10,7 @@ import {
 } from '../planning/agents/changed-agents.ts';
 import { findMetadataProblems, formatAgent, suggestName } from '../planning/agents/metadata-checks.ts';
 import type { Primitive } from '../planning/agents/primitives.ts';
+import { judgeStop, type UnitStop } from '../planning/agents/short-stops.ts';
 import type { ChangeProblem } from '../planning/change.ts';
 import type { Plan } from '../planning/plan.ts';
 import type { Risk } from '../planning/risks/risk.ts';
@@ -18,7 +19,8 @@ import type { Agents } from './services.ts';
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
 export async function checkAgents(
   agents: Agents,
-  { primitives, alerts }: AgentChanges,
+  { primitives, stops, alerts }: AgentChanges,
+  localNode?: string,
 ): Promise<Pick<Plan, 'risks' | 'warnings'>> {
   const arePrograms = await Promise.all(alerts.map(({ path }) => agents.isProgram(path)));
   const problems: ChangeProblem[] = alerts
@@ -42,9 +44,26 @@ export async function checkAgents(
       firstStart?.isPortable !== false && installed.includes(formatAgent(primitive.agent)),
   );
   const rejections = await Promise.all(
-    selectValidations(testable, { isRoot: false }).map(part => validate(agents, part)),
+    selectValidations(testable, { isRoot: false }).map(part => validate(agents, part, localNode)),
   );
-  return { risks: rejections.flat(), warnings: problems };
+  return {
+    risks: [...rejections.flat(), ...(await listShortStops(agents, stops, localNode))],
+    warnings: problems,
+  };
+}
+
+/** One request after the other, because each starts a process. The other hosts report their limits in their own checks. */
+async function listShortStops(
+  agents: Agents,
+  stops: readonly UnitStop[],
+  host = 'this host',
+): Promise<readonly Risk[]> {
+  const risks: Risk[] = [];
+  for (const stop of stops) {
+    const limits = await agents.readUnitLimits(stop.unit);
+    if (limits !== undefined) risks.push(...judgeStop(stop, [{ host, limits }]));
+  }
+  return risks;
 }
 
 type Check = (primitive: Primitive) => readonly string[];
@@ -68,8 +87,12 @@ async function createCheck(agents: Agents, name: string): Promise<Check> {
   return primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message);
 }
 
-async function validate(agents: Agents, change: ChangedPrimitive): Promise<readonly Risk[]> {
-  const { primitive, old, firstStart } = change;
+async function validate(
+  agents: Agents,
+  change: ChangedPrimitive,
+  localNode: string | undefined,
+): Promise<readonly Risk[]> {
+  const { primitive, old, activeNode, firstStart } = change;
   // The values of the primitive itself come last.
   const run = ({ id, agent, values }: Primitive) =>
     agents.validate({ id, agent: formatAgent(agent), parameters: Object.fromEntries(values) });
@@ -77,5 +100,8 @@ async function validate(agents: Agents, change: ChangedPrimitive): Promise<reado
   // An agent can reject all parameters on this host, or without root.
   const isRejected =
     !ok && (old === undefined ? message.includes(firstStart?.evidence ?? '') : (await run(old)).ok);
-  return isRejected ? [createRejection(change, message)] : [];
+  if (!isRejected) return [];
+
+  const isOwnNode = (activeNode ?? firstStart?.node) === localNode;
+  return [createRejection(change, message, isOwnNode ? localNode : undefined)];
 }

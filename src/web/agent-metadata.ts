@@ -2,11 +2,21 @@
 import type { Agent, AgentParameter } from '../core/api/inventory.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
+import { adviseForUnit, readAdvice } from '../planning/agents/advice.ts';
 import type { Agents } from './services.ts';
 
 export async function readInstalledAgent(agents: Agents, name: string): Promise<Agent | undefined> {
   const parsed = parseXml((await agents.readMetadata(name)) ?? '');
   return parsed.ok ? readAgent(name, parsed.root) : undefined;
+}
+
+/** Also finds an instance of a template, which no list of units has. */
+export async function readInstalledUnit(agents: Agents, name: string): Promise<Agent | undefined> {
+  const limits = await agents.readUnitLimits(name.slice('systemd:'.length));
+  if (limits === undefined && !(await agents.listUnits()).includes(name)) return undefined;
+
+  const agent = await readInstalledAgent(agents, name);
+  return agent && { ...agent, advice: adviseForUnit(limits === undefined ? [] : [limits]) };
 }
 
 const listChildren = (parent: XmlElement, list: string, name: string) =>
@@ -35,6 +45,7 @@ function readAgent(name: string, metadata: XmlElement): Agent {
     ...(name.startsWith('systemd:') ? { summary: help, help: '' } : { summary, help }),
     parameters: listChildren(metadata, 'parameters', 'parameter').filter(isOffered).map(readParameter),
     operations: operations.map(formatOperation),
+    advice: readAdvice(metadata),
   };
 }
 

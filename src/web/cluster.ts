@@ -9,6 +9,7 @@ import { readNodeChecks } from '../core/cib/node-checks.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { createOverview, type Overview } from '../core/health/overview.ts';
 import type { ClientReply, ClientRequest, Notification, User } from '../core/messages/client.ts';
+import { readStalledNode } from '../core/messages/stalled-node.ts';
 import {
   describeLosses,
   describeMissingRehearsal,
@@ -77,6 +78,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   #fencing: readonly FencingEvent[] = [];
   #losses: readonly NodeLoss[] = [];
   #sweepError: string | undefined;
+  #stalledNode: string | undefined;
   #histories: ClusterStatusInput['previousHistories'];
   #state: ClusterState | undefined;
   #updateTimer: NodeJS.Timeout | undefined;
@@ -155,11 +157,9 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     const isClosed = new Promise<void>(resolve => connection.onClose(resolve));
     this.#connection = connection;
     connection.onNotification(notification => this.#handleNotification(notification));
-    await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing'] });
-    // An earlier release refuses this request.
     await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing', 'events'] });
     this.emit('events', 0);
-    await Promise.all([this.#readCib(), this.#readFencing()]);
+    await Promise.all([this.#readCib(), this.#readFencing(), this.readLocalNode()]);
     await isClosed;
     this.#connection = undefined;
     this.#setCib(undefined);
@@ -189,6 +189,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     const reply = this.query({ kind: 'controller', operation: 'quorum' });
     const node = await Promise.race([reply, wait(timeoutMs, undefined, { ref: false })]);
     if (node === undefined) return undefined;
+    this.#setStalledNode(readStalledNode(node));
     return {
       name: attribute(node, 'node') ?? '',
       quorate: attribute(node, 'quorate') === 'true',
@@ -196,10 +197,20 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     };
   }
 
+  #setStalledNode(name: string | undefined): void {
+    if (name === this.#stalledNode) return;
+    this.#stalledNode = name;
+    this.#changeState();
+  }
+
   #handleNotification({ topic, body }: Notification): void {
     if (topic === 'cib') this.#applyPatchset(body);
     if (topic === 'fencing') void this.#readFencing();
-    if (topic === 'events') this.emit('events', Number(attribute(body, 'from')));
+    if (topic !== 'events') return;
+
+    this.emit('events', Number(attribute(body, 'from')));
+    // A stall of the messages cannot change the CIB, but its begin and its end are events.
+    void this.readLocalNode();
   }
 
   #applyPatchset(patchset: XmlElement): void {
@@ -274,7 +285,10 @@ export class Cluster extends EventEmitter<ClusterEvents> {
       this.#sweepError === undefined
         ? []
         : [describeMissingRehearsal('attention', `Their rehearsal has failed: ${this.#sweepError}.`)];
-    const overview = createOverview(status, this.#fencing, { failovers: [...failovers, ...errors] });
+    const overview = createOverview(status, this.#fencing, {
+      failovers: [...failovers, ...errors],
+      stalledNode: this.#stalledNode,
+    });
     this.#pauseMs = Math.min(
       Math.max(PAUSE_FACTOR * (performance.now() - startedAt), UPDATE_INTERVAL_MS),
       MAX_PAUSE_MS,

@@ -1,8 +1,9 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
+import { inspectNodes } from '../client/inspections.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { checkReportedSettings, listRunningDatabases, runTrial } from '../client/standby-trial.ts';
-import { writeAfterStops } from '../client/stop-before-deletion.ts';
+import { writeChange } from '../client/write-change.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { performCall } from '../core/cib/perform-call.ts';
@@ -18,7 +19,7 @@ import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
-import { repeatAsWarnings } from '../planning/risks/risk.ts';
+import { listRefusals } from '../planning/risks/risk.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
 import {
   type Caller,
@@ -38,6 +39,8 @@ export interface CommitOptions {
   readonly plan?: string | undefined;
   readonly token?: string | undefined;
   readonly reason?: string | undefined;
+  /** If present, the change is committed despite its refusals. */
+  readonly force?: string | undefined;
 }
 
 export async function prepareChange(caller: Caller, change: Change & PlanOptions) {
@@ -53,10 +56,11 @@ export async function completePlan(
 ): Promise<Plan> {
   if (plan.problems.length > 0) throw new ApiError(422, 'invalid', 'The change has errors', plan.problems);
   const found = mayUseSecrets(caller)
-    ? await checkAgents(caller.agents, agents)
+    ? await checkAgents(caller.agents, agents, (await caller.cluster.readLocalNode())?.name)
     : { risks: [], warnings: [] };
-  const risks = [...found.risks, ...plan.risks];
-  return { ...plan, risks, warnings: [...repeatAsWarnings(risks), ...found.warnings, ...plan.warnings] };
+  const harms = await inspectNodes(createWebClient(caller), agents.inspections);
+  const risks = [...harms, ...found.risks, ...plan.risks];
+  return { ...plan, risks, warnings: [...found.warnings, ...plan.warnings] };
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {
@@ -70,6 +74,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
     return { isCommitted: false, plan };
   }
   requireToken(plan, options.token);
+  if (options.force === undefined) refuseHarms(plan);
   // The record precedes the requests: fencing can end this server.
   await recordCommit(caller, { plan, steps, reason: options.reason });
   const warnings: (string | undefined)[] = [];
@@ -90,6 +95,17 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   }
   const provisional = warnings.find(Boolean);
   return { isCommitted: true, plan, ...(provisional && { provisional }) };
+}
+
+function refuseHarms({ risks }: Plan): void {
+  const problems = listRefusals(risks).map(({ object, message }) => ({ object, message }));
+  if (problems.length > 0)
+    throw new ApiError(
+      409,
+      'risk',
+      'The change is refused, and nothing was changed. ?force overrides that',
+      problems,
+    );
 }
 
 export function requireToken(plan: Plan, token: string | undefined): void {
@@ -122,7 +138,7 @@ async function send(
   stops?: DeletionRequest,
 ): Promise<string | undefined> {
   if (request === undefined) return undefined;
-  const reply = await writeAfterStops(createWebClient(caller), request, stops);
+  const reply = await writeChange(createWebClient(caller), request, stops);
   expectSuccess(reply);
   // The notification arrives on the server's own connection, before this reply: the next request sees the change.
   await caller.cluster.readLocalNode();

@@ -83,3 +83,19 @@ for (const [state, status] of [
     assert.equal((await app.request('/role/shop/unpromoted')).status, status);
     assert.equal((await app.request('/role/shop/running')).status, 200);
   });
+
+test('the page, the health check and the metrics show a stall of the messages while it lasts', async context => {
+  const { app, simulation, node } = await startServer(
+    context,
+    startCluster('primitive shop Dummy op monitor interval=5s'),
+  );
+  const read = async (path: string) => (await app.request(path)).text();
+  node.supervisor.handle({ kind: 'delivery', isStalled: true });
+  simulation.run(1000);
+  assert.match(await read('/health/cluster'), /Corosync delivers no messages/);
+  assert.match(await read('/metrics'), /^pacemaker_problem\{kind="messages-stalled",severity="failed".* 1$/m);
+
+  node.supervisor.handle({ kind: 'delivery', isStalled: false });
+  simulation.run(1000);
+  assert.match(await read('/metrics'), /^pacemaker_healthy 1$/m);
+});

@@ -1,5 +1,5 @@
 /**
- * Monitoring scripts match the line of `crm_mon -s` and the body of `/health/cluster`. These are the texts of 0.6.0. A later release
+ * Monitoring scripts match the line of `crm_mon -s` and the body of `/health/cluster`. These are the texts that the manual shows. A release
  * may add texts for new problems. A change of one of these needs a line under "Changed for scripts" in the changelog.
  */
 import assert from 'node:assert/strict';

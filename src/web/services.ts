@@ -5,6 +5,7 @@ import type { Instant } from '../core/base/time.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import type { WriteContext } from '../core/cib/finalize-change.ts';
 import type { User } from '../core/messages/client.ts';
+import type { UnitLimits } from '../core/model/unit-limits.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import type { ObjectSummary } from '../planning/details.ts';
 import type { Argument, Kind, Result } from '../planning/planner.ts';
@@ -21,6 +22,8 @@ export interface Agents {
   /** `systemd:nginx`. */
   readonly listUnits: () => Promise<readonly string[]>;
   readonly readMetadata: (name: string) => Promise<string | undefined>;
+  /** By the type of the agent. Nothing for a unit that systemd on this host does not have. */
+  readonly readUnitLimits: (unit: string) => Promise<UnitLimits | undefined>;
   /** Runs the action `validate-all`. */
   readonly validate: (primitive: Pick<ObjectSummary, 'id' | 'agent' | 'parameters'>) => Promise<Trial>;
   readonly isProgram: (path: string) => Promise<boolean>;

@@ -24,6 +24,7 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'the form of a resource begins with the options for its kind': orderOptions,
   'the dialog shows the configuration while the user types, and names each wrong field': typeMistakes,
   'one dialog and one commit add an application for all hosts': addStateless,
+  'a slow unit gets its time, as a service and as a resource': addSlowUnits,
   'a cancelled dialog leaves no draft, and an existing draft is not committed unseen': keepDraft,
 };
 
@@ -145,7 +146,7 @@ async function addStateless({ page, cluster }: Scene): Promise<void> {
   await inspect(page, 'add-service-fields');
 
   await press(page, 'Next');
-  await page.getByText('systemctl disable --now proxy').waitFor();
+  await page.getByText('Let the program listen on all addresses').waitFor();
   await inspect(page, 'add-service-conditions');
 
   await press(page, 'Show the plan');
@@ -160,6 +161,27 @@ async function addStateless({ page, cluster }: Scene): Promise<void> {
   }
   assert.match(await readConfiguration(page), /clone proxy proxy-unit/);
   await page.locator('.panel:focus').getByRole('heading', { name: 'proxy', exact: true }).waitFor();
+}
+
+async function addSlowUnits({ page }: Scene): Promise<void> {
+  await goTo(page, 'Configuration');
+  await page.getByRole('searchbox', { name: 'Find an agent' }).fill('systemd:echo');
+  await press(page, /^echo systemd/);
+  await fill(page, 'Name', 'plain');
+  await fill(page, 'word', 'hello');
+  await press(page, 'Add to draft');
+  const changes = page.getByRole('region', { name: 'Changes' });
+  await changes.filter({ hasText: /primitive plain .*timeout=310s/s }).waitFor();
+
+  await goTo(page, 'Overview');
+  await press(page, 'Add a service');
+  await press(page, /^Your own application/);
+  await fill(page, 'Systemd unit', 'echo@shop');
+  await fill(page, 'Address', '192.0.2.11');
+  await press(page, 'Next');
+  await press(page, 'Add to draft');
+  await changes.filter({ hasText: /systemd:echo@shop [^:]*timeout=310s/ }).waitFor();
+  await press(page, /^Discard/);
 }
 
 async function keepDraft({ page }: Scene): Promise<void> {

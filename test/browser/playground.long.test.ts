@@ -52,7 +52,7 @@ test('the playground works from a file, without a network', { skip, timeout: 900
     await press(page, /^nginx/);
     await page.getByLabel('Address', { exact: true }).fill('192.0.2.80');
     await press(page, 'Next');
-    await page.getByText('systemctl disable --now nginx').waitFor();
+    await page.getByText('The service joins them').waitFor();
     await press(page, 'Add to draft');
     await press(page, 'Graph');
     await page.getByRole('img', { name: 'Order of the actions' }).getByText('start nginx-server').waitFor();

@@ -184,7 +184,7 @@ export class RunningDemo {
 
   /**
    * Stops the demo by Ctrl-C, or by closing its terminal. Returns the remaining processes and sockets: none.
-   * Under npm, Ctrl-C arrives twice. The demo of a release up to 0.5.0 then exits before its nodes.
+   * Under npm, Ctrl-C arrives twice.
    */
   async stop(
     way: 'interrupt' | 'interrupt-twice' | 'close-terminal' = 'interrupt',

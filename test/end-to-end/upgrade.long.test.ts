@@ -3,26 +3,27 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { buildRelease, RELEASES } from '../lab/releases.ts';
+import { buildRelease, PREVIOUS } from '../lab/releases.ts';
 import { Installation } from './installation.ts';
 import { OperationJournal } from './operation-journal.ts';
 import { RunningDemo } from './running-demo.ts';
 
 const GRACE_PERIOD_MS = 10_000;
 const EXECUTOR_RESTART_MS = 5000;
+const PREVIOUS_DC = new RegExp(`name="dc-version" value="[^"]*${PREVIOUS.version}`);
 
 const hasRelease =
-  spawnSync('git', ['cat-file', '-e', RELEASES['0.4.0']], { cwd: import.meta.dirname }).status === 0;
+  spawnSync('git', ['cat-file', '-e', PREVIOUS.commit], { cwd: import.meta.dirname }).status === 0;
 const options = {
   timeout: 480_000,
-  skip: !hasRelease && 'this copy of the project lacks the commit of 0.4.0',
+  skip: !hasRelease && 'this copy of the project lacks the commit of the release before',
 };
 
 test(
-  'an upgrade from 0.4.0, and a restart of pacemakerd, do not interrupt services',
+  'an upgrade from the release before, and a restart of pacemakerd, do not interrupt services',
   options,
   async context => {
-    const installation = new Installation(buildRelease(RELEASES['0.4.0']));
+    const installation = new Installation(buildRelease(PREVIOUS));
     const demo = await RunningDemo.start({ programs: installation.programFolder });
     try {
       await replacePacemakerds({ context, demo, installation });
@@ -65,10 +66,7 @@ async function replacePacemakerds({
     const dc = await demo.findDc();
     const webServer = demo.findWebServer();
     assert.ok(webServer !== undefined);
-    assert.match(
-      await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
-      /name="dc-version" value="[^"]*0\.4\.0/,
-    );
+    assert.match(await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']), PREVIOUS_DC);
     installation.switchVersion();
     const statistics = await journal.expectNoInterruption(async () => {
       for (const node of [...demo.nodes.filter(name => name !== dc), dc]) {
@@ -80,10 +78,7 @@ async function replacePacemakerds({
         );
       }
     }, EXECUTOR_RESTART_MS);
-    assert.doesNotMatch(
-      await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
-      /name="dc-version" value="[^"]*0\.4\.0/,
-    );
+    assert.doesNotMatch(await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']), PREVIOUS_DC);
     assert.deepEqual(demo.findWebServer(), webServer);
     context.diagnostic(
       `${statistics.monitors} monitors, ${statistics.maxPause.toFixed(0)} ms between two at most`,

@@ -89,6 +89,12 @@ test('ten fence agents get the options that Pacemaker gives them', {
       expected.some(call => call.startsWith(`${agent} action=off `)),
       agent,
     );
-  assert.deepEqual(await recordCallsOf('pacemaker-ts'), expected);
+
+  // A reboot that runs as `off` and `on` has the calls of these two actions.
+  const isSplit = (call: string) => /^fence_(?:apc|aws|virsh|vmware_soap) action=reboot /.test(call);
+  assert.deepEqual(
+    await recordCallsOf('pacemaker-ts'),
+    expected.filter(call => !isSplit(call)),
+  );
   context.diagnostic(`${expected.length} distinct calls`);
 });

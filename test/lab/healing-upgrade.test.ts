@@ -1,10 +1,10 @@
-/** A cluster of 0.7.0 is upgraded in the middle of attempts and with a brake, and goes back. */
+/** A cluster of the release before is upgraded in the middle of attempts and with a brake, and goes back. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { upgradeHost } from './upgrade-host.ts';
 
 const SLOW_MS = 480_000;
@@ -40,38 +40,42 @@ const awaitStatus = (hosts: Hosts, pattern: RegExp): Promise<void> =>
     SLOW_MS,
   );
 
-testOnHosts('attempts and a brake outlast an upgrade from 0.7.0, and the way back', 3, async hosts => {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.7.0'));
-  const newPackage = buildPresentPackage(hosts);
-  const cluster = new Cluster(hosts);
-  await cluster.start(oldPackage);
-  await cluster.enableFencing();
-  for (const [path, text] of Object.entries(FILES)) await hosts.writeFile(path, text);
-  await hosts.executeOnAll(
-    'chmod +x /usr/lib/ocf/resource.d/heartbeat/Broken; touch /etc/refuse; systemctl daemon-reload',
-  );
-  await hosts.execute('node1', `/usr/bin/crm -F configure load update - <<'END'\n${CONFIGURATION}\nEND`);
-  for (const pattern of [BRAKE, ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
-  await cluster.waitUntilOnline();
-  const readSteadyRun = () => hosts.execute('node1', 'systemctl show -P InvocationID steady');
-  const steadyRun = await readSteadyRun();
-  assert.match(steadyRun, /\w{32}/);
-  const install = async (packageFile: string): Promise<string> => {
-    let output = '';
-    for (const host of hosts.names) {
-      output = await upgradeHost(hosts, host, packageFile);
-      await cluster.waitUntilOnline();
-      await awaitStatus(hosts, BRAKE);
-    }
-    return output;
-  };
+testOnHosts(
+  'attempts and a brake outlast an upgrade from the release before, and the way back',
+  3,
+  async hosts => {
+    const oldPackage = sharePackage(hosts, buildReleasedPackage(PREVIOUS));
+    const newPackage = buildPresentPackage(hosts);
+    const cluster = new Cluster(hosts);
+    await cluster.start(oldPackage);
+    await cluster.enableFencing();
+    for (const [path, text] of Object.entries(FILES)) await hosts.writeFile(path, text);
+    await hosts.executeOnAll(
+      'chmod +x /usr/lib/ocf/resource.d/heartbeat/Broken; touch /etc/refuse; systemctl daemon-reload',
+    );
+    await hosts.execute('node1', `/usr/bin/crm -F configure load update - <<'END'\n${CONFIGURATION}\nEND`);
+    for (const pattern of [BRAKE, ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
+    await cluster.waitUntilOnline();
+    const readSteadyRun = () => hosts.execute('node1', 'systemctl show -P InvocationID steady');
+    const steadyRun = await readSteadyRun();
+    assert.match(steadyRun, /\w{32}/);
+    const install = async (packageFile: string): Promise<string> => {
+      let output = '';
+      for (const host of hosts.names) {
+        output = await upgradeHost(hosts, host, packageFile);
+        await cluster.waitUntilOnline();
+        await awaitStatus(hosts, BRAKE);
+      }
+      return output;
+    };
 
-  assert.doesNotMatch(await install(newPackage), /no self-heal of their own/);
-  for (const pattern of [ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
+    assert.doesNotMatch(await install(newPackage), /no self-heal of their own/);
+    for (const pattern of [ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
 
-  await install(oldPackage);
-  await hosts.executeOnAll('rm /etc/refuse');
-  await awaitStatus(hosts, /shop\s.*Started/);
-  assert.equal(await readSteadyRun(), steadyRun);
-  assert.deepEqual(hosts.readFencedHosts(), ['node3', 'node3']);
-});
+    await install(oldPackage);
+    await hosts.executeOnAll('rm /etc/refuse');
+    await awaitStatus(hosts, /shop\s.*Started/);
+    assert.equal(await readSteadyRun(), steadyRun);
+    assert.deepEqual(hosts.readFencedHosts(), ['node3', 'node3']);
+  },
+);

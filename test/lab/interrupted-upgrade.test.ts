@@ -9,7 +9,7 @@ import { Random } from '../../src/core/base/random.ts';
 import { Cluster, formatCorosyncConfiguration, formatCrash } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { ScriptedServices } from './scripted-services.ts';
 
 const SEED = Number(process.env.SEED ?? randomInt(1_000_000));
@@ -181,8 +181,10 @@ testOnHosts(
   },
 );
 
-testOnHosts(`a host is stopped at ${ROUNDS} moments of an upgrade from 0.5.0`, 2, (hosts, context) =>
-  interruptUpgrades(hosts, context, sharePackage(hosts, buildReleasedPackage('0.5.0'))),
+testOnHosts(
+  `a host is stopped at ${ROUNDS} moments of an upgrade from the release before`,
+  2,
+  (hosts, context) => interruptUpgrades(hosts, context, sharePackage(hosts, buildReleasedPackage(PREVIOUS))),
 );
 
 testOnHosts(`a host is stopped at ${ROUNDS} moments of a reinstallation`, 2, (hosts, context) =>

@@ -60,12 +60,6 @@ async function freezeProxy(servers: Hosts): Promise<void> {
   assert.deepEqual(await readProcesses(servers), processes);
 }
 
-/** The hosts boot within seconds, so the guide's step for such servers applies to them. */
-function delayStartAfterBoot(servers: Hosts): Promise<string> {
-  const [command] = /crm sbd configure delay-start[^`]+/.exec(readPage(GUIDE));
-  return type(servers, ['node1'], [command]);
-}
-
 async function preferFirstServer(servers: Hosts): Promise<void> {
   const [command] = /crm configure location [^`]+/.exec(readPage(GUIDE));
   assert.equal(await findHolder(servers), 'node2');
@@ -87,7 +81,6 @@ testOnHosts(
     await servers.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     await install();
     await create();
-    await delayStartAfterBoot(servers);
     await stopOld();
     assert.match(await configure(), /200 OK.*^CLUSTER OK/ms);
     await assertNoWarning(servers);

@@ -9,6 +9,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { REDIS } from '../../src/core/crm-language/recipes/redis.ts';
 import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
 import { Cluster } from './cluster.ts';
 import type { Hosts } from './hosts.ts';
@@ -31,7 +32,7 @@ const services = SERVICES.map(service => ({
 })).filter(({ faults }) => Object.keys(faults).length > 0);
 
 /** The options of `stateless` are unsafe for a service with data. */
-const RECIPE_LINES = Object.values(TEMPLATES)
+const RECIPE_LINES = Object.values({ ...TEMPLATES, redis: REDIS })
   .filter(template => template !== TEMPLATES.stateless)
   .flatMap(({ text }) => text.replaceAll('\\\n', '').split('\n'));
 

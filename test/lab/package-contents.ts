@@ -20,7 +20,7 @@ const ALERTS = 'alert_{file,smtp,snmp,webhook}.sh.sample';
 const OF_ALL = [
   `/usr/sbin/{${TOOLS},fence_{legacy,watchdog}} /usr/bin/crm`,
   `${OWN}/bin/{${TOOLS},crm,launch,may-execute-memory,run-in-pacemakerd}`,
-  `${OWN}/dist/{,program/}{${TOOLS},crm,postgresql-agent,upgrade-notice}.cjs`,
+  `${OWN}/dist/{,program/}{${TOOLS},crm,database-setup,inspect-host,postgresql-agent}.cjs`,
   `${OWN}/agents/{ocf/pacemaker/${AGENTS},fence/fence_{legacy,watchdog},lib/{agent,postgresql-resident}.sh}`,
   `${OWN}/scripts/{daemon-options,daemon-signals.cjs,ignore-hangup.cjs,link-shell,node-options,selinux-module}`,
   `${OWN}/{alerts/${ALERTS},sbom.cdx.json,selinux/pacemaker-ts.cil,node_modules/node/bin/node}`,

@@ -193,7 +193,7 @@ async function addService(day: Day): Promise<void> {
   await inspectOnPhone(page, 'day-fields');
 
   await page.keyboard.press('Enter');
-  await page.getByText('systemctl disable --now shop').waitFor();
+  await page.getByText('Files on a local disk stay behind').waitFor();
   await inspectOnPhone(page, 'day-conditions');
 
   await activate(button(page, 'Show the plan'));

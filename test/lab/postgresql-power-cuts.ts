@@ -42,7 +42,6 @@ const STEPS = {
   'promotion: the new timeline has a WAL file': 'postgres unlink standby.signal',
   'promotion: the new timeline has a history': 'postgres unlink pg_wal/RECOVERYHISTORY',
   'promotion: the server accepts writes': '* unlink */PostgreSQL-*/stamp',
-  '0.5.0: the timeline has no stamp yet': '* rename /*/pg_wal/*.history',
   'rewind: the WAL is copied': '* rename */kept-*-wal',
   'rewind: the server has stopped': '* rename */unusable',
   'rewind: the files are half changed': 'pg_rewind unlink *',

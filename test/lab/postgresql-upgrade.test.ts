@@ -1,9 +1,9 @@
-/** Follows `docs/operating/upgrades.md` with a database of 0.7.0, while a client writes. */
+/** Follows `docs/operating/upgrades.md` with a database of the release before, while a client writes. */
 import assert from 'node:assert/strict';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { DATA } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { upgradeHost } from './upgrade-host.ts';
 
 /** A restart changes the first lines of the pid file, a new copy the inode, and each repair the kept folders. */
@@ -35,10 +35,10 @@ async function losePrimary(site: DatabaseSite): Promise<void> {
 }
 
 testOnHosts(
-  'a database of 0.7.0 is upgraded and goes back, without a restart or a new copy',
+  'a database of the release before is upgraded and goes back, without a restart or a new copy',
   3,
   async (hosts, context) => {
-    const oldPackage = sharePackage(hosts, buildReleasedPackage('0.7.0'));
+    const oldPackage = sharePackage(hosts, buildReleasedPackage(PREVIOUS));
     const newPackage = buildPresentPackage(hosts);
     const site = await createSite(hosts, oldPackage);
     await site.follow('operating/replicated-database.md', 'crm_mon');
@@ -69,12 +69,15 @@ testOnHosts(
     await context.test('the primary keeps running during its upgrade', () =>
       installUnnoticed(site, 'node2', newPackage),
     );
-    await context.test('0.7.0 continues on a timeline of this release, and can fail over', async () => {
-      await site.run('node1', 'crm resource switchover postgresql node1');
-      await site.run('node1', 'crm -w resource meta postgresql-address set reset-connections true');
-      for (const node of site.nodes) await installUnnoticed(site, node, oldPackage);
-      await losePrimary(site);
-    });
+    await context.test(
+      'the release before continues on a timeline of this release, and can fail over',
+      async () => {
+        await site.run('node1', 'crm resource switchover postgresql node1');
+        await site.run('node1', 'crm -w resource meta postgresql-address set reset-connections true');
+        for (const node of site.nodes) await installUnnoticed(site, node, oldPackage);
+        await losePrimary(site);
+      },
+    );
     assert.deepEqual(hosts.readFencedHosts(), ['node1', 'node1']);
   },
   [DATA],

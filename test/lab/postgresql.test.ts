@@ -6,7 +6,7 @@ import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { AGENT, CREATE_RUN_FOLDER, DATA, SLOW_MS, setUpPgsqlms } from './postgresql.ts';
 import { listSteps, PowerCuts } from './postgresql-power-cuts.ts';
 import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 
 const {
   SWITCHOVERS = 20,
@@ -259,10 +259,10 @@ testOnHosts(
 );
 
 testOnHosts(
-  'a database of 0.5.0 is upgraded host by host, and heals from power cuts while its archive hangs',
+  'a database of the release before is upgraded host by host, and heals from power cuts while its archive hangs',
   3,
   async hosts => {
-    const site = await createSite(hosts, sharePackage(hosts, buildReleasedPackage('0.5.0')));
+    const site = await createSite(hosts, sharePackage(hosts, buildReleasedPackage(PREVIOUS)));
     const cuts = new PowerCuts(site, host => hosts.control('kill', host));
     const servers = hosts.selectFirst(2);
     await cuts.installLibrary();
@@ -274,9 +274,9 @@ testOnHosts(
     const present = buildPresentPackage(hosts);
     const upgrade = (host: string) => site.run(host, `dpkg -i ${present} && sleep 20 && crm_resource --wait`);
     await upgrade('node2');
-    // Each release follows a promotion by the other. The power cut leaves a timeline of 0.5.0 without its stamp.
+    // Each release follows a promotion by the other.
     await cuts.failOver({});
-    await cuts.failOver({ promotion: ['0.5.0: the timeline has no stamp yet'] });
+    await cuts.failOver({ promotion: ['promotion: the new timeline has a history'] });
     await upgrade('node1');
     await servers.executeOnAll('touch /srv/hangs');
     const [primary] = await site.expectWhole();

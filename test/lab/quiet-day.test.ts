@@ -15,7 +15,7 @@ import {
 import type { Hosts } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import type { DatabaseSite } from './postgresql-site.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { SLEEP, writeUnit } from './spare-services.ts';
 import { upgradeHost } from './upgrade-host.ts';
 
@@ -41,7 +41,7 @@ async function importPrices(site: DatabaseSite): Promise<void> {
 }
 
 const PLANNED_WORK: Record<string, (site: DatabaseSite, hosts: Hosts) => Promise<unknown>> = {
-  'an upgrade from 0.7.0': upgrade,
+  'an upgrade from the release before': upgrade,
   'a new service': addService,
   'a switchover': site => site.run('node1', 'crm resource switchover postgresql node2'),
   'a drain': site => site.run('node1', 'crm node drain node2 && sleep 40 && crm --wait node online node2'),
@@ -54,7 +54,7 @@ testOnHosts(
   'a day of planned work sends no alert',
   4,
   async (hosts, context) => {
-    const site = await createAlertedSite(hosts, sharePackage(hosts, buildReleasedPackage('0.7.0')));
+    const site = await createAlertedSite(hosts, sharePackage(hosts, buildReleasedPackage(PREVIOUS)));
     await hosts.selectFirst(3).executeOnAll('systemctl enable --now pacemaker-web');
 
     for (const [name, work] of Object.entries(PLANNED_WORK))

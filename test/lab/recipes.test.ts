@@ -26,7 +26,10 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   },
   apache: { values: 'ip=10.77.0.131', check: 'curl -sf -m 5 http://10.77.0.131/ | grep -x $(hostname)' },
   haproxy: { values: 'ip=10.77.0.132', check: 'curl -sf -m 5 http://10.77.0.132:81/ | grep -x $(hostname)' },
-  database: { values: 'ip=10.77.0.133', check: 'ip address | grep 10.77.0.133/ && mariadb -e "SELECT 1"' },
+  database: {
+    values: 'ip=10.77.0.133 storage=external',
+    check: 'ip address | grep 10.77.0.133/ && mariadb -e "SELECT 1"',
+  },
   libvirt: {
     values: 'config=/etc/pacemaker/vm1.xml',
     check: 'virsh domstate vm1 | grep running',

@@ -5,20 +5,18 @@ import { basename, join } from 'node:path';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
 
-/** The first has only the local bus. A running cluster of 0.4.0 or later can be upgraded. */
-export const RELEASES = {
-  first: 'f0cb519',
-  '0.1.0': '97dc9e3',
-  '0.2.0': '19510635',
-  '0.3.0': '046eacae',
-  '0.4.0': 'c8cba41c',
-  '0.5.0': '5eadc349',
-  '0.6.0': '810fda9e',
-  '0.7.0': '653a6678',
-} as const;
+export interface Release {
+  readonly version: string;
+  readonly commit: string;
+}
+
+/** The release before. Each live test of an upgrade begins with it. */
+export const PREVIOUS: Release = { version: '0.8.0', commit: 'efd8cef2' };
+/** The package refuses a running cluster with this one. */
+export const TOO_OLD: Release = { version: '0.7.0', commit: '653a6678' };
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
-export function buildRelease(commit: string): string {
+export function buildRelease({ commit }: Release): string {
   const folder = join(PROJECT, 'packages', 'releases', commit);
   const stamp = join(folder, 'dist', 'complete');
   if (existsSync(stamp)) return folder;
@@ -34,11 +32,8 @@ export function buildRelease(commit: string): string {
 }
 
 /** Returns the path of the package. Its name differs from that of this tree's package, which has the same version until the next release. */
-export function buildReleasedPackage(
-  version: Exclude<keyof typeof RELEASES, 'first'>,
-  format: 'deb' | 'rpm' = 'deb',
-): string {
-  const folder = buildRelease(RELEASES[version]);
+export function buildReleasedPackage({ version, commit }: Release, format: 'deb' | 'rpm' = 'deb'): string {
+  const folder = buildRelease({ version, commit });
   const find = () => globSync(join(folder, `packages/pacemaker-ts?${version}*.${format}`))[0];
   if (find() === undefined)
     execFileSync(process.execPath, ['packaging/package.ts', '--fast', '--format', format], { cwd: folder });

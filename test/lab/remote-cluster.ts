@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, type Release } from './releases.ts';
 import {
   type DaemonKind,
   describeDaemon,
@@ -23,7 +23,7 @@ interface Layout {
   readonly members: number;
   readonly remotes: number;
   /** Of the members. Default: this tree. */
-  readonly release?: '0.5.0';
+  readonly release?: Release;
   readonly obstacle?: string | undefined;
 }
 

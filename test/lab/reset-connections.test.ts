@@ -2,10 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { type Hosts, waitUntil } from './hosts.ts';
-import { buildPresentPackage, sharePackage } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
 import { testWithRemotes } from './remote-cluster.ts';
-import { upgradeHost } from './upgrade-host.ts';
 
 const CLIENT = 'node1';
 const SERVERS = ['node2', 'node3'];
@@ -90,27 +87,20 @@ testWithRemotes(
         assert.deepEqual(await cluster.readFailures(), []);
       });
 
-    await cluster.check(
-      context,
-      'a gate goes before the way back to 0.7.0, and returns after the upgrade',
-      async () => {
-        const log = `${hosts.sharedFolder}/gate.log`;
-        const addGate = `crm --wait script run gate resource=site close='echo close >>${log}' open='echo open >>${log}' 2>&1`;
-        await hosts.execute('node1', addGate);
-        await hosts.execute(
-          'node1',
-          'crm --wait resource param gate delete close && crm --wait resource stop gate && crm configure delete gate',
-        );
-        await upgradeHost(hosts, 'node2', sharePackage(hosts, buildReleasedPackage('0.7.0')));
-        assert.equal(readFileSync(log, 'utf8'), 'open\n');
-        assert.equal(await cluster.findNodeOf('four'), 'node2');
+    await cluster.check(context, 'a gate that is removed opens, and moves nothing', async () => {
+      const log = `${hosts.sharedFolder}/gate.log`;
+      const addGate = `crm --wait script run gate resource=site close='echo close >>${log}' open='echo open >>${log}' 2>&1`;
+      await hosts.execute('node1', addGate);
+      await hosts.execute(
+        'node1',
+        'crm --wait resource param gate delete close && crm --wait resource stop gate && crm configure delete gate',
+      );
+      assert.equal(readFileSync(log, 'utf8'), 'open\n');
+      assert.equal(await cluster.findNodeOf('four'), 'node2');
 
-        assert.match(await hosts.execute('node1', `! ${addGate}`), /releases are mixed: first upgrade node2/);
-        await upgradeHost(hosts, 'node2', buildPresentPackage(hosts));
-        await hosts.execute('node1', addGate);
-        assert.deepEqual(await cluster.readFailures(), []);
-      },
-    );
+      await hosts.execute('node1', addGate);
+      assert.deepEqual(await cluster.readFailures(), []);
+    });
 
     await cluster.check(context, 'a gate also closes and opens on a remote node', async () => {
       for (const target of ['node3', 'node2']) await cluster.run(`crm --wait resource move site ${target}`);

@@ -45,10 +45,12 @@ testOnHosts(
   4,
   async hosts => {
     const crm = createShell(hosts);
-    await prepareHosts(hosts, CHECK_USER);
+    await prepareHosts(hosts);
     await createCluster(hosts);
-    await crm('node1', 'configure property stop-all-resources=true');
     await configureServices(hosts);
+    await hosts.execute('node1', `mariadb -e "${CHECK_USER}"`);
+    await crm('node1', 'configure property stop-all-resources=true');
+    await hosts.execute('node1', 'crm_resource --wait');
     await crm('node1', 'resource param galera-server set check_user monitor');
     await crm('node1', 'resource secret galera-server set check_passwd swordfish');
     await crm('node1', 'configure primitive note ocf:pacemaker:Dummy params passwd=right');
@@ -99,7 +101,7 @@ testOnHosts(
   4,
   async hosts => {
     const crm = createShell(hosts);
-    await prepareHosts(hosts, CHECK_USER);
+    await prepareHosts(hosts);
     const file = join(hosts.sharedFolder, 'shop.backup');
     copyFileSync(join(folder, 'shop.backup'), file);
     await crm('node2', `cluster restore ${file} --plan`);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { ScriptedServices } from './scripted-services.ts';
 import { buildStandInRepository, LEAVE_DEBIAN } from './stand-in-repository.ts';
 
@@ -35,7 +35,7 @@ for (const [name, { prepare, install, remove, upgradeAll }] of Object.entries(MA
     async hosts => {
       const run = (command: string) => hosts.execute('node1', command);
       const rpm = buildPresentPackage(hosts, 'rpm');
-      const oldRpm = sharePackage(hosts, buildReleasedPackage('0.2.0', 'rpm'));
+      const oldRpm = sharePackage(hosts, buildReleasedPackage(PREVIOUS, 'rpm'));
       await run(`${LEAVE_DEBIAN}\n${prepare(buildStandInRepository(hosts.sharedFolder))}`);
       await run(`${install} pacemaker ${NEIGHBOURS} && systemctl daemon-reload`);
       await run(`mkdir /var/tmp/new && rpm2archive -n - <${rpm} | tar -x -C /var/tmp/new`);
@@ -48,8 +48,6 @@ for (const [name, { prepare, install, remove, upgradeAll }] of Object.entries(MA
       await services.add('db', { host: 'node1' });
       await services.waitUntilActive('db');
 
-      // The package 0.2.0 lacks what booth requires.
-      await assert.rejects(adopt(oldRpm), /would remove booth; nothing was changed/);
       assert.match(await adopt(rpm), /installs pacemaker-ts; removes pacemaker, pacemaker-cli\n/);
       const withAliases = await listManager();
       assert.match(withAliases, /^pacemaker 3.0.2\npacemaker-cli 3.0.2\npacemaker-ts \S+\n$/);

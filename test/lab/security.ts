@@ -7,6 +7,7 @@ export async function checkManual(hosts: Hosts, host: string): Promise<void> {
   for (const command of ['operating/security.md#acls', 'operating/security.md#secrets'].flatMap(readCommands))
     await hosts.execute(host, command);
   assert.equal(await hosts.succeeds(host, 'runuser -u alice -- /usr/sbin/crm_standby -v on'), false);
+  await hosts.execute(host, 'runuser -u carol -- /usr/sbin/crm_standby -v off');
   assert.equal(await hosts.succeeds(host, 'runuser -u nobody -- /usr/sbin/cibadmin --query'), false);
   assert.doesNotMatch(await hosts.execute(host, 'cibadmin --query'), /a-long-password/);
   const status = await hosts.execute(host, 'cat /proc/$(pidof pacemakerd)/status');

@@ -24,11 +24,9 @@ const PARTS = [
 ].flatMap(page => readParts(page, NODES));
 
 /** The steps that the pages have for all nodes. */
-export async function prepareHosts(hosts: Hosts, moreSql = 'DO 0'): Promise<void> {
+export async function prepareHosts(hosts: Hosts): Promise<void> {
   await hosts.allowSsh();
-  const commands = PARTS.filter(part => part.hosts.length > 1)
-    .flatMap(part => part.commands)
-    .map(command => (command.startsWith('mariadb -e') ? `${command} && mariadb -e "${moreSql}"` : command));
+  const commands = PARTS.filter(part => part.hosts.length > 1).flatMap(part => part.commands);
   const script = ['set -e', `dpkg -i ${buildPresentPackage(hosts)}`, ...commands].join('\n');
   await Promise.all(NODES.map(node => hosts.execute(node, script)));
 }

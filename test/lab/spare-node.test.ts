@@ -4,7 +4,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { Cluster } from './cluster.ts';
 import { buildPackage, type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, findBuiltPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 import { AGENTS, copyAgent, SERVICES, SLEEP, writeUnit } from './spare-services.ts';
 
 const CHECK = 'systemctl start pacemaker-check';
@@ -300,7 +300,7 @@ async function measureCheck(hosts: Hosts): Promise<number> {
   );
   await configure(
     hosts,
-    `${ids.map(id => `primitive ${id} systemd:${id} meta target-role=Stopped`).join('\n')}\nlocation members /^load/ resource-discovery=never -inf: node3`,
+    `${ids.map(id => `primitive ${id} systemd:${id} meta target-role=Stopped op stop timeout=100s`).join('\n')}\nlocation members /^load/ resource-discovery=never -inf: node3`,
   );
   const ticks = `$(($(cut -d ' ' -f 14,15 /proc/1/stat | tr ' ' +) + $(cut -d ' ' -f 16,17 /proc/$$/stat | tr ' ' +)))`;
   const output = await run(
@@ -317,17 +317,16 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
   const remote = built
     ? sharePackage(hosts, built)
     : buildPackage(hosts.sharedFolder, manifest.version, 'deb', 'remote');
-  const packages = [present, sharePackage(hosts, buildReleasedPackage('0.5.0')), remote];
+  const packages = [present, sharePackage(hosts, buildReleasedPackage(PREVIOUS)), remote];
   await Promise.all(
     hosts.names.map((host, i) => hosts.execute(host, `dpkg -i ${packages[i]} && ${copyAgent('Shop')}`)),
   );
   await createCluster(hosts);
   await hosts.execute('node1', 'crm node add-remote node3');
   await configure(hosts, `primitive shop ocf:site:Shop ${OPERATIONS}\nlocation home shop 100: node1`);
-  await context.test('runs on a member and a remote node, and 0.5.0 gets a note', async () => {
-    for (const node of ['node1', 'node3']) await waitForResult(hosts, node);
+  await context.test('runs on a member and a remote node, also beside the release before', async () => {
+    for (const node of hosts.names) await waitForResult(hosts, node);
     for (const node of ['node1', 'node2']) assert.match(await run(hosts, 'crm_mon -s', node), /^CLUSTER OK/);
-    assert.match(await run(hosts, 'crm_mon -1 --include=health'), /node2 has not been checked/);
   });
   await context.test('does not run again after a reload of systemd', async () => {
     const readStart = 'systemctl show -P ExecMainStartTimestampMonotonic pacemaker-check';
@@ -349,7 +348,7 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
     assertIncludes(change, ['its stop on node2', 'its stop on node3']);
     assert.deepEqual(hosts.readFencedHosts(), []);
   });
-  await context.test('starts with the upgrade from 0.5.0, and outlasts another upgrade', async () => {
+  await context.test('outlasts an upgrade', async () => {
     await hosts.execute('node2', `dpkg -i ${present}`);
     await hosts.execute('node1', `${CHECK} --no-block; dpkg -i ${present}`);
     await hosts.execute('node3', `dpkg -i ${remote}; ${CHECK}`);

@@ -98,7 +98,10 @@ testOnHosts(
       'the health finds times that were only reloaded, and the command repairs them',
       async () => {
         await run(`set -e; crm corosync set totem.consensus 600; crm corosync set quorum.device.timeout 3000
-        crm corosync set quorum.device.sync_timeout 5000; crm corosync push; crm corosync reload`);
+        crm corosync set quorum.device.sync_timeout 5000; crm corosync push`);
+        assert.match(await run('! crm corosync reload'), /runs with other times/);
+
+        await run('crm --force corosync reload');
         // Corosync now expects a poll every 3 s and gets one every 5 s, so the health can also fail for a missing vote.
         assert.match(await run(`${checkHealth} || true`), /node2: corosync-qdevice runs with other times/);
 

@@ -9,7 +9,7 @@ import { assertQuietDuring, assertQuietMaintenance, selectNodes } from './health
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { readParts } from './manual.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 
 const EAST = ['node1', 'node2'];
 const WEST = ['node3', 'node4'];
@@ -72,7 +72,7 @@ testOnHosts(
       '/etc/systemd/system/ledger.service',
       `[Service]\nExecStart=sh -c 'while echo %H $INVOCATION_ID >>${ledger}; do sleep 0.1; done'\n`,
     );
-    await run([...EAST, ...WEST], `dpkg -i ${sharePackage(hosts, buildReleasedPackage('0.5.0'))}`);
+    await run([...EAST, ...WEST], `dpkg -i ${sharePackage(hosts, buildReleasedPackage(PREVIOUS))}`);
     for (const site of [EAST, WEST])
       await run(
         site,

@@ -1,16 +1,17 @@
-/** Upgrades from the package 0.7.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package of the release before, which is built from git, to the package of this tree. */
 
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildReleasedPackage } from './releases.ts';
+import { buildReleasedPackage, PREVIOUS, TOO_OLD } from './releases.ts';
 import { testWithRemotes } from './remote-cluster.ts';
 import { ScriptedServices } from './scripted-services.ts';
 import { settle, upgradeHost } from './upgrade-host.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 const CHECK_URL = 'http://localhost:8080/';
+const ADD_LIMIT = 'crm configure role haclient-limit read xpath:/cib';
 
 const waitUntilServing = (hosts: Hosts): Promise<void> =>
   waitUntil('the URL check serves', () =>
@@ -19,7 +20,7 @@ const waitUntilServing = (hosts: Hosts): Promise<void> =>
 
 /** The web server runs on node1 with a URL check, `db` on node2. */
 async function startOldCluster(hosts: Hosts) {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.7.0'));
+  const oldPackage = sharePackage(hosts, buildReleasedPackage(PREVIOUS));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -70,9 +71,11 @@ for (const count of [3, 2]) {
         await hosts.execute('node1', 'crm resource log web'),
         /^The .*journal of web.service on node1/,
       );
+      await hosts.execute('node1', 'crm resource log db');
+      await hosts.execute('node2', 'crm resource log web');
       assert.match(
-        await hosts.execute('node1', '! crm resource log db 2>&1'),
-        /node2 runs a release before 0.8.0/,
+        await hosts.execute('node1', `! ${ADD_LIMIT} 2>&1`),
+        /the release on node2.* would ignore/,
       );
       for (const host of hosts.names) await hosts.execute(host, `crm_attribute -n written-on-${host} -v 1`);
       await hosts.control('kill', 'node2');
@@ -97,6 +100,8 @@ for (const count of [3, 2]) {
         await hosts.execute('node2', 'cat /var/log/pacemaker/pacemaker.log'),
         /agents left over/,
       );
+
+      await hosts.execute('node1', ADD_LIMIT);
 
       const { requests, failures } = await stopClient();
       context.diagnostic(`${requests} requests, ${failures} failed`);
@@ -138,7 +143,7 @@ testOnHosts('an upgrade during a live migration lets it complete', 2, async host
 });
 
 testOnHosts(
-  'two hosts go back to 0.7.0 without a restart of a service, and can still fail over',
+  'two hosts go back to the release before without a restart of a service, and can still fail over',
   2,
   async hosts => {
     const { cluster, services, oldPackage, upgrade } = await startOldCluster(hosts);
@@ -185,7 +190,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.7.0, and then from this release.
+  // From the release before, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
@@ -198,23 +203,47 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   assert.deepEqual(hosts.readFencedHosts(), []);
 });
 
-testOnHosts(
-  'the installation over a running 0.2.0 is refused, and succeeds after its stop',
-  2,
-  async hosts => {
-    const newPackage = buildPresentPackage(hosts);
-    const cluster = new Cluster(hosts);
-    await cluster.start(sharePackage(hosts, buildReleasedPackage('0.2.0')));
-    await assert.rejects(hosts.execute('node1', `dpkg -i ${newPackage}`), /Install 0.3.0 on all nodes first/);
-    assert.match(await hosts.execute('node1', 'dpkg -l pacemaker-ts'), /^ii +pacemaker-ts +0\.2\.0 /m);
+testOnHosts('the installation is refused beside a third node that is too old, and no DC', 3, async hosts => {
+  const [tooOld, previous] = [TOO_OLD, PREVIOUS].map(release =>
+    sharePackage(hosts, buildReleasedPackage(release)),
+  );
+  const present = buildPresentPackage(hosts);
+  const cluster = new Cluster(hosts);
+  await cluster.start(previous);
+  await cluster.enableFencing();
+  const dc = (await hosts.execute('node1', 'crmadmin --dc_lookup --quiet 2>&1')).trim();
+  const [first, third] = hosts.names.filter(host => host !== dc);
+  await upgradeHost(hosts, third, tooOld);
+  await cluster.waitUntilOnline();
+  await settle(hosts, dc);
+  assert.match(await cluster.readStatus(), new RegExp(`<current_dc [^>]*${PREVIOUS.version}`));
+
+  // After the refusal, dpkg runs the installed postinst, which reloads pacemakerd. So the DC comes last: another node can succeed it.
+  const readInstallation = (host: string) =>
+    hosts.execute(host, 'dpkg -l pacemaker-ts; pacemakerd --features; systemctl is-active pacemaker');
+  for (const host of [first, third, dc]) {
+    const before = await readInstallation(host);
+    const refusal = await hosts.execute(host, `! dpkg -i ${present} 2>&1`);
+    assert.ok(
+      refusal.includes(host === third ? `runs pacemaker-ts ${TOO_OLD.version}` : `runs on: ${third}.`),
+      refusal,
+    );
+    assert.ok(refusal.includes(`Install ${PREVIOUS.version} on all nodes first`), refusal);
+    assert.equal(await readInstallation(host), before);
     await cluster.waitUntilOnline();
-    await hosts.executeOnAll(`systemctl stop pacemaker && dpkg -i ${newPackage}`);
-  },
-);
+  }
+
+  // An offline node is no obstacle, and a stopped one takes this release directly.
+  await hosts.execute(third, 'systemctl stop pacemaker');
+  await upgradeHost(hosts, first, present);
+  await hosts.execute(third, `dpkg -i ${present} && systemctl start pacemaker`);
+  await cluster.waitUntilOnline();
+  assert.deepEqual(hosts.readFencedHosts(), []);
+});
 
 testWithRemotes(
   'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
-  { kind: 'ours', members: 2, remotes: 1, release: '0.7.0' },
+  { kind: 'ours', members: 2, remotes: 1, release: PREVIOUS },
   async cluster => {
     const { hosts, services } = cluster;
     const packageFile = buildPresentPackage(hosts);

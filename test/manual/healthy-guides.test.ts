@@ -11,7 +11,7 @@ import { applyChange } from '../../src/planning/change.ts';
 import { assumeStarted } from '../../src/planning/paper-start.ts';
 import { createPlan } from '../../src/planning/plan.ts';
 import { createCib } from '../../src/playground/example.ts';
-import { createExampleValues } from '../support/data/recipe-values.ts';
+import { createSafeValues } from '../support/data/recipe-values.ts';
 import { formatNodes, RECIPES, readGuide } from './guides.ts';
 import { readFile } from './pages.ts';
 
@@ -40,7 +40,7 @@ function setUp(nodeCount: number, changes: readonly string[]): void {
 
 for (const [name, template] of Object.entries(RECIPES))
   test(`the recipe ${name} gives a healthy cluster`, () => {
-    const filled = fillTemplate(name, template, createExampleValues(template));
+    const filled = fillTemplate(name, template, createSafeValues(template));
     assert.ok(filled.ok);
     for (const count of [2, 3]) setUp(count, ['primitive site Dummy op monitor interval=10s', filled.text]);
   });

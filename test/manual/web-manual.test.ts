@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { buildManual } from '../../scripts/build-manual.ts';
-import { SETUP } from '../../src/core/crm-language/recipes/postgresql.ts';
 import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
+import { TERMINAL_RECIPES } from '../../src/core/crm-language/recipes/terminal-recipes.ts';
 import { PROBLEM_TABLE } from '../../src/core/health/problem-table.ts';
 import { getManualAddress, getPagePath } from '../../src/page/manual-paths.ts';
 import { PAGES, ROOT, readFile } from './pages.ts';
@@ -70,7 +70,10 @@ test('each problem links to a delivered section', () => {
 });
 
 test('each recipe links to a delivered section', () => {
-  assert.deepEqual(listMissing([...Object.values(TEMPLATES), SETUP].map(({ page }) => page)), []);
+  assert.deepEqual(
+    listMissing(Object.values({ ...TEMPLATES, ...TERMINAL_RECIPES }).map(({ page }) => page)),
+    [],
+  );
 });
 
 test('each section that the source of the page names is delivered', () => {

@@ -184,7 +184,7 @@ test('no import cycle exists at run time, not even through `await import()`', ()
 });
 
 const IMPURE =
-  /\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b|\basync\b(?!-)|\bawait\b|\bsetTimeout\b|\bsetInterval\b|\blocaleCompare\b|\bPromise\b|'node:/;
+  /\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b|\basync[ (]|\bawait\b|\bsetTimeout\b|\bsetInterval\b|\blocaleCompare\b|\bPromise\b|'node:/;
 
 test('core uses no clock, randomness, promises or Node.js modules', () => {
   const violations = sources

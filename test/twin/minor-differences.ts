@@ -89,6 +89,7 @@ export const RELEASE_DIFFERENCES: Readonly<Record<string, string>> = {
     'The refusal advises --force. A stop before the deletion would interrupt the later members of its group.',
   'What stops':
     'A deletion stops only the deleted resources, as in 0.3.0. In 0.4.0 it also stopped those that depend on them.',
+  'The cause of a stop': 'A plan names the cause of a stop in the place of "node availability".',
   'The services that continue':
     'The shell waits for the stop of a deleted resource, and prints that. Its dependents are shielded meanwhile.',
 };

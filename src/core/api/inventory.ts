@@ -26,10 +26,26 @@ export interface Catalogue {
   readonly isComplete: boolean;
 }
 
+export interface AdvisedOperation {
+  readonly name: string;
+  readonly interval: string;
+  /** Empty if the agent names none. */
+  readonly timeout: string;
+  readonly role?: string | undefined;
+}
+
+/** The operations for a new primitive of an agent. */
+export interface Advice {
+  readonly operations: readonly AdvisedOperation[];
+  /** Why a timeout can be too short. Each text is a sentence without its full stop. */
+  readonly notes: readonly { readonly operation: string; readonly text: string }[];
+}
+
 export interface Agent extends AgentDescription {
   readonly parameters: readonly AgentParameter[];
   /** The advised operations in crm syntax. */
   readonly operations: readonly string[];
+  readonly advice: Advice;
 }
 
 export interface Fencing {

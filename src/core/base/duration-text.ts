@@ -1,4 +1,4 @@
-/** Durations as text. The forms differ in their precision; released outputs have each of them. */
+/** Durations as text. The forms differ in their precision; scripts read each of them. */
 import type { Duration } from './time.ts';
 
 const LARGE_UNITS: readonly (readonly [unit: string, milliseconds: number])[] = [

@@ -60,7 +60,11 @@ export function record<F extends Fields>(fields: F, options: RecordOptions = {})
   };
 }
 
-type VariantsOf<K extends string, V extends Readonly<Record<string, ObjectShape<unknown>>>> = {
+/** An object in a reply or a report, to which a later release may add fields. */
+export const openRecord = <F extends Fields>(fields: F): ObjectShape<RecordOf<F>> =>
+  record(fields, { isOpen: true });
+
+export type VariantsOf<K extends string, V extends Readonly<Record<string, ObjectShape<unknown>>>> = {
   [Name in keyof V]: { readonly [P in K]: Name } & TypeOf<V[Name]>;
 }[keyof V];
 
@@ -88,6 +92,9 @@ export function variants<K extends string, V extends Readonly<Record<string, Obj
 }
 
 export const optional = <T>(shape: Shape<T>): OptionalShape<T> => ({ ...shape, isOptional: true });
+
+/** Like `optional`, for a field to which the sender may also assign `undefined`. */
+export const maybe = <T>(shape: Shape<T>): OptionalShape<T | undefined> => optional(shape);
 
 export function oneOf<const T extends string | number>(...values: readonly T[]): Shape<T> {
   const known = new Set<unknown>(values);
@@ -139,13 +146,19 @@ export const BOOLEAN: Shape<boolean> = {
   check: value => (typeof value === 'boolean' ? undefined : ' is not a boolean'),
 };
 
+/** A flag, which is absent if it is not set. */
+export const TRUE: Shape<true> = { check: value => (value === true ? undefined : ' is not true') };
+
 /** `T` is a branded number: a duration, a time. */
-export const number = <T extends number>(range: { readonly minimum?: number } = {}): Shape<T> => {
-  const minimum = range.minimum ?? -Number.MAX_SAFE_INTEGER;
+export const number = <T extends number>(
+  range: { readonly minimum?: number; readonly maximum?: number } = {},
+): Shape<T> => {
+  const maximum = range.maximum ?? Number.MAX_SAFE_INTEGER;
+  const minimum = range.minimum ?? -maximum;
   return {
     check: value => {
       if (typeof value !== 'number' || Number.isNaN(value)) return ' is not a number';
-      return value >= minimum && value <= Number.MAX_SAFE_INTEGER ? undefined : ` is out of range: ${value}`;
+      return value >= minimum && value <= maximum ? undefined : ` is out of range: ${value}`;
     },
   };
 };
@@ -169,6 +182,11 @@ const TEXT_CHECK = (value: unknown): string | undefined => {
 /** `T` is a branded text, such as a resource id. */
 export const text = <T extends string>(): Shape<T> => ({ check: TEXT_CHECK });
 export const TEXT = text();
+
+/** A text that another program has printed, with any character and length. */
+export const ANY_TEXT: Shape<string> = {
+  check: value => (typeof value === 'string' ? undefined : ' is not a text'),
+};
 
 export const MAX_NAME_LENGTH = 255;
 

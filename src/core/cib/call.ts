@@ -30,7 +30,6 @@ export type CibOperation = CibCall['operation'];
 
 /**
  * A query with this element as its input changes nothing, but gets the refusal that the patchsets in it would get, one after the other.
- * The reply has `shields="true"` if all nodes obey the shields of `deletion-request.ts`. Releases up to 0.4.0 ignore the input.
  */
 export const TRIAL = 'trial';
 export const MAX_TRIAL_PATCHSETS = 2;

@@ -112,5 +112,22 @@ test('of the members of a group, only an address gets reset-connections', () => 
   const { table } = read(
     `<group id="g">${meta({ 'reset-connections': 'true' })}${address}${primitive('web')}</group>`,
   );
-  assert.deepEqual(table, { ip: { resetsConnections: true } });
+  assert.deepEqual(table, { ip: { verifiesStop: true, resetsConnections: true } });
+});
+
+test('an address has verify-stop, unless it sets or inherits false', () => {
+  const address = (id, content = '', type = 'IPaddr2') => primitive(id, content).replace('Dummy', type);
+  const off = meta({ 'verify-stop': 'false' });
+  const on = { verifiesStop: true };
+
+  assert.deepEqual(
+    read(address('v4') + address('v6', '', 'IPv6addr') + address('source', '', 'IPsrcaddr')).table,
+    { v4: on, v6: on },
+  );
+  const template =
+    '<template id="t" class="ocf" provider="heartbeat" type="IPaddr"/><primitive id="a" template="t"/>';
+  assert.deepEqual(read(template).table, { a: on });
+
+  assert.equal(read(address('own', off)).table, EMPTY_OPTION_TABLE);
+  assert.equal(read(address('inherited'), off).table, EMPTY_OPTION_TABLE);
 });

@@ -8,13 +8,14 @@ import {
   type ExecutorOptions,
   type ExecutorOptionTable,
   formatBundleKey,
+  hasDefaultOption,
   isAnyOptionOn,
   readExecutorOptions,
 } from '../model/executor-options.ts';
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
-import { addNvpairs } from './nvpairs.ts';
+import { readAgent, readResourceMeta } from './resource-meta.ts';
 import type { RuleContext } from './rules/context.ts';
 import { sectionOf } from './sections.ts';
 
@@ -27,9 +28,13 @@ export interface ConfiguredOptions {
 const NAMES: ReadonlySet<string | undefined> = new Set(EXECUTOR_OPTION_NAMES);
 const PARENTS: ReadonlySet<string> = new Set(['group', 'clone', 'master', 'bundle']);
 
-const hasOption = memoize((xml: XmlElement): boolean =>
-  [...walk(xml)].some(part => part.name === 'nvpair' && NAMES.has(attribute(part, 'name'))),
-);
+function turnsOptionOn(xml: XmlElement): boolean {
+  if (xml.name === 'nvpair') return NAMES.has(attribute(xml, 'name'));
+  const agent = readAgent(xml);
+  return agent !== undefined && hasDefaultOption(agent);
+}
+
+const hasOption = memoize((xml: XmlElement): boolean => [...walk(xml)].some(turnsOptionOn));
 
 export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredOptions {
   const tops = sectionOf(cib, 'resources')?.children ?? [];
@@ -40,22 +45,10 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
   const options = new Map<string, ExecutorOptions>();
   let nextChange: Instant | undefined;
   const read = (xml: XmlElement, ancestors: readonly XmlElement[]): ExecutorOptions => {
-    const reference = attribute(xml, 'template');
-    const template = reference === undefined ? undefined : ids.get(reference);
-    const own =
-      template === undefined ? xml : { ...template, children: [...template.children, ...xml.children] };
-    const context = { ...time, ...describeAgent(own) };
-    const meta = new Map<string, string>();
-    const addMeta = (source: XmlElement): void => {
-      nextChange = earliest(
-        nextChange,
-        addNvpairs(meta, source, { setName: 'meta_attributes', context, ids }),
-      );
-    };
-    addMeta(own);
-    const ownMeta = new Map(xml.name === 'primitive' ? meta : []);
-    for (const ancestor of ancestors) addMeta(ancestor);
-    return readExecutorOptions(meta, { ownMeta, agent: context.agent });
+    const resource = readResourceMeta(xml, ancestors, { ids, time });
+    nextChange = earliest(nextChange, resource.nextChange);
+    const { meta, ownMeta, agent } = resource;
+    return readExecutorOptions(meta, xml.name === 'primitive' ? { ownMeta, agent } : {});
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     if (xml.name === 'primitive') options.set(idOf(xml) ?? '', read(xml, ancestors));
@@ -68,10 +61,4 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
     ([id, value]) => isAnyOptionOn(value) || options.has(formatBundleKey(findBundleId(id))),
   );
   return { table: entries.length === 0 ? EMPTY_OPTION_TABLE : Object.fromEntries(entries), nextChange };
-}
-
-function describeAgent(xml: XmlElement): Pick<RuleContext, 'agent'> {
-  const [standard, provider, type] = ['class', 'provider', 'type'].map(name => attribute(xml, name));
-  if (standard === undefined || type === undefined) return {};
-  return { agent: { standard, type, ...(provider !== undefined && { provider }) } };
 }

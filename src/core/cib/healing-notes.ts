@@ -28,8 +28,6 @@ import {
 
 export const RETRIES = 'self_heal';
 export const FENCED_FAILURES = 'fenced_failures';
-/** An attribute of the scheduler's input: the peers whose release has no `self-heal`. */
-export const OUTDATED_PEERS = 'outdated-peers';
 
 /** A failure for which its node was fenced. The fencing deletes the operation history and the fail count. */
 export interface FencedFailure extends Place {

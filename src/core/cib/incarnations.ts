@@ -1,16 +1,19 @@
 /**
- * An incarnation is one run of `pacemakerd` in one boot of its host, written `BOOT/PROCESS`. The `node_state` of a node has
+ * An incarnation is one run of `pacemakerd` in one boot of its host, written `BOOT/PROCESS/PROTOCOL`. The `node_state` of a node has
  * the last incarnation that has joined a DC: no later one can have started a service. A fencing result names the
  * incarnation that was recorded before the first fence agent ran, and proves nothing about any other.
  */
 
+import { PROTOCOL_VERSION } from '../model/version.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { findNodeState } from './node-state.ts';
 
 /** The incarnation of a node that has not joined since the status was created. */
 const NO_INCARNATION = 'none';
 
-export const formatIncarnation = (boot: string, process: number): string => `${boot}/${process.toString(16)}`;
+/** Each DC records this text unread, so the CIB has the protocol of a node also under a DC of the release before. */
+export const formatIncarnation = (boot: string, process: number): string =>
+  `${boot}/${process.toString(16)}/${PROTOCOL_VERSION}`;
 
 export const getBoot = (incarnation: string): string | undefined => incarnation.split('/')[0];
 

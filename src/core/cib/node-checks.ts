@@ -32,6 +32,10 @@ const FINDING = record(
     isStray: optional(BOOLEAN),
     /** `pacemakerd` watches this fault, so it is not stored: the result would outlast a repair. */
     isWatched: optional(BOOLEAN),
+    /** The shell prints this `advice` as a note: a sound cluster can have it. */
+    isNote: optional(BOOLEAN),
+    /** It ends when the service has at least this stop timeout. */
+    leastStopMs: optional(COUNT),
     /** The path of the alert agent that it is about. */
     alert: optional(TEXT),
     /** The other node that this one has not reached. */
@@ -49,7 +53,7 @@ const FACT = record(
     kind: oneOf('test', 'file', 'owner'),
     /** Empty for a missing file that has only its `mark`. */
     name: TEXT,
-    /** A test has `PASSED`, or the obstacle. A file or folder has `MISSING`, the digest of 0.6.0, or nothing. An owner has `UID[:GID]`. */
+    /** A test has `PASSED`, or the obstacle. A file or folder has `MISSING` or nothing; a digest of 0.6.0 there is ignored. An owner has `UID[:GID]`. */
     value: TEXT,
     /** The last change of a file, in seconds since 1970. */
     changed: optional(COUNT),
@@ -92,8 +96,7 @@ const NODE_CHECK = record(
     incarnation: TEXT,
     /** Otherwise `crm cluster health` has checked a host that will not renew the result. */
     hasTimer: BOOLEAN,
-    /** Only digests with the same key can be compared. This is the key of `value`, and the next one that of `content`. */
-    keyId: TEXT,
+    /** Only digests with the same key can be compared. */
     contentKeyId: optional(TEXT),
     /** Only a cluster node has these times. */
     times: optional(NODE_TIMES),

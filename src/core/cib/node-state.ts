@@ -6,6 +6,7 @@
  * - `join`: how far it has joined the DC: `down`, `pending`, `member`, or `banned` if the DC has refused it.
  * - `expected`: `member` while it may run services, `down` after a clean shutdown or a fencing. Missing before its first join.
  */
+import { isTrue } from '../model/boolean.ts';
 import { isSameNodeName } from '../model/names.ts';
 import { attribute, child, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
@@ -18,6 +19,10 @@ export const findNodeState = (cib: XmlElement | undefined, node: string): XmlEle
 /** No DC has seen the host as a member of Corosync. */
 export const wasNeverSeen = (nodeState: XmlElement | undefined): boolean =>
   nodeState === undefined || attribute(nodeState, 'in_ccm') === undefined;
+
+/** The host runs: it is in the membership of Corosync, or connected as a remote node. */
+export const isMember = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined && isTrue(attribute(nodeState, 'in_ccm'));
 
 /** The services of such a node are unknown, for example after a restart of `pacemakerd` on all nodes. */
 export const hasNeverJoined = (nodeState: XmlElement): boolean =>

@@ -56,10 +56,11 @@ for (const [stored, expected] of [
     assert.deepEqual(readRetry(formatRetry(retry)), retry);
   });
 
-test('a note that waits for a request has the state in which the tools of 0.5.0 send one', () => {
-  const hold = { kind: 'no-setting', resources: ['db'] };
-  const held = { ...readRetry(element('retry', { resource: 'db', due: 5 })), state: 'held', hold };
-  const xml = formatRetry(held);
-  assert.deepEqual([attribute(xml, 'state'), attribute(xml, 'subject')], ['waiting', undefined]);
-  assert.deepEqual(readRetry(xml), held);
+test('a note that waits for a request is also read in the state that 0.8.0 gives it', () => {
+  const retry = readRetry(
+    element('retry', { resource: 'db', due: 5, state: 'waiting', hold: 'no-setting', unset: 'db' }),
+  );
+  assert.partialDeepStrictEqual(retry, { state: 'held', hold: { kind: 'no-setting', resources: ['db'] } });
+  assert.equal(attribute(formatRetry(retry), 'state'), 'held');
+  assert.deepEqual(readRetry(formatRetry(retry)), retry);
 });

@@ -29,7 +29,7 @@ export type Scope =
 
 export const HOLDS = [
   ...(['braked', 'fenced-attempt', 'failed-stop', 'on-fail', 'failure-timeout'] as const),
-  ...(['maintenance', 'unmanaged', 'no-quorum', 'fencing', 'procedure', 'outdated-peer'] as const),
+  ...(['maintenance', 'unmanaged', 'no-quorum', 'fencing', 'procedure'] as const),
   ...(['no-setting', 'interruption', 'other-obstacle'] as const),
 ];
 export type HoldKind = (typeof HOLDS)[number];
@@ -43,7 +43,7 @@ export type Objection =
 type DetailedHold =
   | { readonly kind: 'failed-stop'; readonly node: string; readonly isRepeated: boolean }
   | { readonly kind: 'on-fail'; readonly reaction: string }
-  | { readonly kind: 'fencing' | 'outdated-peer'; readonly nodeList: string }
+  | { readonly kind: 'fencing'; readonly nodeList: string }
   | { readonly kind: 'procedure'; readonly command: string }
   | Objection;
 
@@ -192,7 +192,6 @@ function readHold(xml: XmlElement): Hold | undefined {
     case 'on-fail':
       return { kind, reaction: subject };
     case 'fencing':
-    case 'outdated-peer':
       return { kind, nodeList: subject };
     case 'procedure':
       return { kind, command: subject };
@@ -232,13 +231,11 @@ function formatHoldDetails(hold: Hold): AttributeValues {
     case 'on-fail':
       return { subject: hold.reaction };
     case 'fencing':
-    case 'outdated-peer':
       return { subject: hold.nodeList };
     case 'procedure':
       return { subject: hold.command };
     case 'no-setting':
-      // The tools of 0.5.0 send a request only in this state, in which they read a subject as an interruption.
-      return { state: 'waiting', unset: hold.resources.join(' ') };
+      return { unset: hold.resources.join(' ') };
     case 'interruption':
       return { subject: hold.victimList };
     default:
@@ -281,6 +278,7 @@ export function readRetry(xml: XmlElement): Retry {
   }
   const refused = readNames(xml, 'refused').map(parseScope);
   const pause = { ...open, due, refused, situation: attribute(xml, 'situation') || undefined };
+  // The notes of 0.6.0 to 0.8.0 have this hold in the state `waiting`.
   const hold = state === 'held' || attribute(xml, 'hold') === 'no-setting' ? readHold(xml) : undefined;
   return hold === undefined ? { ...pause, state: 'waiting' } : { ...pause, state: 'held', hold };
 }
@@ -327,8 +325,7 @@ function formatStateFields(retry: Retry): AttributeValues {
     case 'waiting':
       return formatPause(retry);
     case 'probing':
-      // A DC of 0.5.0 would write a missing time back as 0, which is a request.
-      return { due: retry.at };
+      return {};
     case 'trying':
       return {
         due: retry.due,

@@ -44,7 +44,7 @@ export interface Probation extends Place {
 
 /** The notes name services by the ids of their top-level resources. */
 export interface ServiceNotes {
-  /** The node that has written them. A DC of 0.5.0 leaves the notes of its predecessor as they are. */
+  /** The node that has written them. A new DC replaces those of its predecessor only with its first transition. */
   readonly dc: string;
   /** Changes with the reboot or the fencing of any node. */
   readonly boots: string;

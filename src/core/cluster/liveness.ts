@@ -6,7 +6,7 @@ import type { Greeting, ProcessKey } from './process-frames.ts';
 import { type Process, type State, type Turn, transmit } from './process-group-state.ts';
 
 /** Longest time between two signs of life of a process. */
-const ALIVE_INTERVAL = milliseconds(5000);
+export const ALIVE_INTERVAL = milliseconds(5000);
 /** A process without a frame in this number of intervals is excluded. */
 const MAX_SILENT_TICKS = 3;
 

@@ -28,8 +28,6 @@ export const CONTROL_FRAME = variants('kind', {
       /** Differs between any two runs of the node's operating system. */
       boot: TEXT,
       protocol: PROTOCOL,
-      /** Set by the receiver: the sender has release 0.1.0, which only its frames tell from 0.2.0. */
-      isUnsupported: optional(BOOLEAN),
       /** The nodes as configured on the sender's node. */
       configuredNodes: list(CONFIGURED_NODE),
       /** Number of the current ring. A greeting that arrives in a later ring has no effect. */

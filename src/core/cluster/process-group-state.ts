@@ -81,8 +81,6 @@ export interface Process {
   /** The last one for the current ring, and since the last process joined. */
   readonly greeting?: Greeting;
   readonly isExcluded: boolean;
-  /** See `Greeting.isUnsupported`. */
-  readonly isUnsupported: boolean;
   readonly hasSentFarewell: boolean;
   /** Number of ticks since the last frame. */
   readonly silentTicks: number;

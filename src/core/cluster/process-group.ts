@@ -34,7 +34,7 @@ import {
   returnDeadline,
   updateAbsentNodes,
 } from './absent-nodes.ts';
-import { greetAgain, greetIfDue, hasUnsupportedProcess } from './greetings.ts';
+import { greetAgain, greetIfDue } from './greetings.ts';
 import { checkLiveness, joinSignOfLife, livenessDeadline, transmitExclusion } from './liveness.ts';
 import { fillNames, identifyNodes, isNamed, selectUniqueNames } from './node-identity.ts';
 import type { Greeting, Node, ProcessFrame, ProcessKey } from './process-frames.ts';
@@ -66,7 +66,6 @@ export function step<Payload>(
 ): readonly [State<Payload>, readonly Effect<Payload>[]] {
   const turn: Turn<Payload> = { state, effects: [], env };
   handleEvent(turn, event);
-  if (hasUnsupportedProcess(turn.state) !== hasUnsupportedProcess(state)) greetAgain(turn);
   const { phase, pending, view, membership } = turn.state;
   assert(phase !== 'isolated' || pending.length === 0, 'an isolated node has received its own messages');
   assert(phase !== 'isolated' || membership?.quorate !== true, 'an isolated node has no quorum');
@@ -189,12 +188,7 @@ function handleProcesses<Payload>(
       .map(([key]) => key);
     updateState(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
   }
-  const created: Process = {
-    isExcluded: false,
-    isUnsupported: false,
-    hasSentFarewell: false,
-    silentTicks: 0,
-  };
+  const created: Process = { isExcluded: false, hasSentFarewell: false, silentTicks: 0 };
   const known = new Map([...processes].filter(([key]) => !joined.includes(key)));
   updateState(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
   // Until the new ring is reported, no greeting counts.
@@ -228,11 +222,7 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
   switch (frame.kind) {
     case 'greeting':
       if (frame.ring !== turn.state.ring) break;
-      updateProcess(turn, from, {
-        greeting: frame,
-        isExcluded: false,
-        isUnsupported: frame.isUnsupported === true,
-      });
+      updateProcess(turn, from, { greeting: frame, isExcluded: false });
       adoptAbsentNodes(turn, frame);
       installIfComplete(turn);
       break;
@@ -294,8 +284,6 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
   for (const [key, { greeting, isExcluded }] of processes) {
     if (isExcluded) continue;
     if (greeting === undefined) return;
-    // Its sender greets again when it has seen the unsupported process.
-    if (greeting.protocol.oldest < greeting.protocol.version && hasUnsupportedProcess(turn.state)) return;
     greetings.set(key, greeting);
   }
   // After an exclusion this process waits for its new greeting.

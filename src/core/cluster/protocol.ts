@@ -1,35 +1,20 @@
-/** The protocol between the nodes. docs/internals/formats.md has that of each release. */
+/** The protocol between the nodes: see docs/internals/formats.md. */
+
 import type { NodeName } from '../model/names.ts';
+import { PROTOCOL_VERSION } from '../model/version.ts';
 import type { Greeting, ProcessKey, Protocol } from './process-frames.ts';
 
-export const PROTOCOL: Protocol = { version: 5, oldest: 3 };
-
-/** The first protocol with each ability. An entry is deleted, with the code for its absence, when `oldest` reaches it. */
-const ABILITIES = {
-  /** A fencer accepts the message `device-answers`. */
-  'retries-fencing': 4,
-  /** A controller keeps the record of a stop during a repeated probe, and its cleanup releases the brake of `self-heal`. */
-  heals: 4,
-  /** A DC obeys and supervises the shields of `cib/deletion-request.ts`. */
-  'shields-resources': 4,
-  /** A host has the agent `ocf:pacemaker:gate`. */
-  'runs-gates': 5,
-  /** A node accepts the messages of `daemons/task-relay`. */
-  'runs-tasks': 5,
-} as const;
+/** `oldest` is that of the release before. `packaging/deb/preinst` must refuse each node with a lower one, or it gets the upgraded host fenced. */
+export const PROTOCOL: Protocol = { version: PROTOCOL_VERSION, oldest: 5 };
 
 export interface PeerProtocols {
   /** The protocol of a peer, known before its first message is handled. Absent: all peers have this release. */
   readonly protocolOf?: (node: NodeName) => number | undefined;
 }
 
-/** The only way to find out what a peer can do. A node whose protocol is unknown counts as one of the oldest release. */
-export const peerCan = (
-  { protocolOf }: PeerProtocols,
-  node: NodeName,
-  ability: keyof typeof ABILITIES,
-): boolean =>
-  (protocolOf === undefined ? PROTOCOL.version : (protocolOf(node) ?? PROTOCOL.oldest)) >= ABILITIES[ability];
+/** Whether a peer knows the messages that this release has added. The next release begins by deleting each call. */
+export const hasThisRelease = ({ protocolOf }: PeerProtocols, node: NodeName): boolean =>
+  protocolOf === undefined || (protocolOf(node) ?? PROTOCOL.oldest) >= PROTOCOL.version;
 
 /**
  * Rule 5 of `process-group.ts`: the processes that can use one protocol version. Of all versions, it is the one that

@@ -48,6 +48,7 @@ totem {
   crypto_cipher: aes256
   crypto_hash: sha256
   # Milliseconds until a silent node counts as failed; token_coefficient is added for each node after the second.
+  # Change it with "crm corosync set" or "crm corosync edit", which keep knet_ping_timeout at half of it.
   token: 3000
   # The next three follow the number of nodes until you change them.
 ${formatTuning(0)}

@@ -25,7 +25,7 @@ export const findQuorumDeviceHost = (document: Section): string | undefined =>
 export const hasQuorumDevice = (document: Section): boolean =>
   findSections(document, 'quorum.device').length > 0;
 
-/** Replaces the previous quorum device. */
+/** Replaces the previous quorum device. Its heuristics stay: they test the nodes, and not the server. */
 export function setQuorumDevice(document: Section, device: QuorumDevice): Section {
   const { host, port, algorithm, tieBreaker, tls } = device;
   const settings = { tls, host, port, algorithm, tie_breaker: tieBreaker };
@@ -36,7 +36,12 @@ export function setQuorumDevice(document: Section, device: QuorumDevice): Sectio
     );
     const votes = algorithm === 'ffsplit' ? [createSetting('votes', '1', inner)] : [];
     const net = createSection('net', items, inner);
-    return createSection('device', [createSetting('model', 'net', inner), ...votes, net], indentation);
+    const heuristics = findSections(document, 'quorum.device.heuristics');
+    return createSection(
+      'device',
+      [createSetting('model', 'net', inner), ...votes, net, ...heuristics],
+      indentation,
+    );
   };
   const changed = changeSections(removeQuorumDevice(document), 'quorum', (quorum, index) =>
     index === 0 ? appendSubsection(quorum, 'device', create) : quorum,

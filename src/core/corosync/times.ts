@@ -17,6 +17,8 @@ export interface CorosyncTimes {
   readonly isTwoNode: boolean;
 }
 
+export const DEFAULT_DEVICE_TIMES = { deviceTimeoutMs: 10_000, quorumDeviceMs: 30_000 } as const;
+
 export function readCorosyncTimes(document: Section): CorosyncTimes {
   const read = (path: string, defaultValue: number): number =>
     parseInteger(findValue(document, path) ?? '') ?? defaultValue;
@@ -28,8 +30,8 @@ export function readCorosyncTimes(document: Section): CorosyncTimes {
     nodeCount,
     tokenMs,
     consensusMs: read('totem.consensus', Math.floor(1.2 * tokenMs)),
-    quorumDeviceMs: hasDevice ? read('quorum.device.sync_timeout', 30_000) : 0,
-    deviceTimeoutMs: hasDevice ? read('quorum.device.timeout', 10_000) : 0,
+    quorumDeviceMs: hasDevice ? read('quorum.device.sync_timeout', DEFAULT_DEVICE_TIMES.quorumDeviceMs) : 0,
+    deviceTimeoutMs: hasDevice ? read('quorum.device.timeout', DEFAULT_DEVICE_TIMES.deviceTimeoutMs) : 0,
     isTwoNode: nodeCount === 2 && !hasDevice && read('quorum.two_node', 0) !== 0,
   };
 }

@@ -1,7 +1,7 @@
 import { isExpectedFailure } from '../base/failure.ts';
 import { createPatchset } from '../cib/patchset/create.ts';
 import { isEqualTree } from '../xml/edit.ts';
-import type { XmlElement } from '../xml/element.ts';
+import { attribute, withAttribute, type XmlElement } from '../xml/element.ts';
 import { checkOptions } from './check-options.ts';
 import { checkPatterns } from './check-patterns.ts';
 import { checkReferences, type Finding } from './check-references.ts';
@@ -84,6 +84,20 @@ export class Draft {
     return { notes };
   }
 
+  /** The ids of all elements. */
+  get usedIds(): ReadonlySet<string> {
+    return (this.#table ?? new ObjectTable(this.#cib)).usedIds;
+  }
+
+  /** Replaces objects of the last `load`, as a part of it. Their new elements get ids. */
+  amend(elements: readonly XmlElement[]): void {
+    if (this.#table === undefined) return;
+
+    const statements = elements.map(element => ({ element, line: 1 }));
+    applyToTable(this.#table, statements, { method: 'update', isModern: hasModernSchema(this.#cib) });
+    this.#isTableNewer = true;
+  }
+
   /** Reverts the last `load`, with its adjustments. */
   undoLoad(): void {
     this.#table?.undo();
@@ -94,12 +108,18 @@ export class Draft {
   getLoadedPrimitives(): { readonly ids: ReadonlySet<string>; readonly cib: XmlElement } {
     const table = this.#table ?? new ObjectTable(this.#cib);
     const primitives = table.listChanged().filter(({ kind }) => kind === 'primitive');
-    const objects = collectObjects([...primitives, ...table.listOfKind('op_defaults')], object => {
+    const defaults = [...table.listOfKind('rsc_defaults'), ...table.listOfKind('op_defaults')];
+    const objects = collectObjects([...primitives, ...defaults], object => {
       const members = new Set(getMemberIds(object));
       const references = listReferences(object.element).filter(id => !members.has(id));
       return [...listContainers(table, object.id), ...references.map(id => table.findOwner(id))];
     });
-    return { ids: new Set(primitives.map(({ id }) => id)), cib: table.createExcerpt(objects) };
+    const cib = withAttribute(
+      table.createExcerpt(objects),
+      'validate-with',
+      attribute(this.#cib, 'validate-with'),
+    );
+    return { ids: new Set(primitives.map(({ id }) => id)), cib };
   }
 
   /** Checks references and options. For a commit, returns warnings only for changed objects. */

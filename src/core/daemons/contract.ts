@@ -54,6 +54,8 @@ export interface HostProperties {
   readonly clusterInfrastructure: 'corosync' | 'local-bus';
   /** `totem.cluster_name` of Corosync. */
   readonly clusterName?: string | undefined;
+  /** The rules as in the last event `quorum-rules`. The local bus has none. */
+  readonly quorumRules?: { readonly text: string | undefined } | undefined;
   /** This run of `pacemakerd`, see `incarnations.ts`. */
   readonly incarnation: string;
   readonly processors: number;
@@ -119,6 +121,8 @@ export type SupervisorEvent =
   | { readonly kind: 'quorum-rules'; readonly text: string | undefined }
   /** The links that count as down, after each change of them: see `host/corosync/link-watch.ts`. */
   | { readonly kind: 'down-links'; readonly links: readonly DownLink[] }
+  /** Whether the messages of this node have ceased to return to it: see `host/corosync/delivery-watch.ts`. */
+  | { readonly kind: 'delivery'; readonly isStalled: boolean }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'executor-connected' }
@@ -169,6 +173,7 @@ export type DevicePlacement = readonly {
   readonly parameters: Readonly<Record<string, string>>;
   readonly providesUnfencing?: true;
   readonly needsStart?: true;
+  readonly isDisabled?: true;
 }[];
 
 export type SupervisorEffect =

@@ -3,6 +3,7 @@
 import { unreachable } from '../base/assert.ts';
 import { formatElapsed } from '../base/duration-text.ts';
 import { formatList } from '../base/text.ts';
+import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { formatAgentWords, formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence, Precision } from './absences.ts';
@@ -248,7 +249,16 @@ function describeDelay(event: EventOfKind<'slow'>): string {
   return `${formatOperation(event)} is still running after ${formatElapsed(durationMs)} (${usual}the timeout is ${formatElapsed(timeoutMs)})`;
 }
 
-function describeFencing({ node, action, delegate, isManual, failure }: EventOfKind<'fencing'>): string {
+function describeFencing({
+  node,
+  action,
+  client,
+  delegate,
+  isManual,
+  failure,
+}: EventOfKind<'fencing'>): string {
+  if (client === POWER_ON_CLIENT) return `${node} may stay off after its fencing: ${failure}`;
+
   const prefix = action === 'on' ? 'un' : '';
   if (failure !== undefined) return `${prefix}fencing of ${node} failed: ${failure}`;
   if (isManual) return `${node} counts as fenced: an administrator has confirmed that it is off`;

@@ -3,6 +3,7 @@
 import { formatElapsed } from '../base/duration-text.ts';
 import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
+import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
 import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
@@ -225,6 +226,13 @@ export function describeFencings({ events }: RecordedIncident): readonly string[
 export function listLastFencings(events: readonly ClusterEvent[]): readonly EventOfKind<'fencing'>[] {
   const fencings = events.flatMap(event => (event.kind === 'fencing' && event.action !== 'on' ? event : []));
   return [...new Map(fencings.map(event => [event.node, event])).values()];
+}
+
+/** The nodes whose last event of the fencer is a failed power-on. */
+export function listUnpoweredNodes(events: readonly ClusterEvent[]): readonly string[] {
+  const fencings = events.filter(event => event.kind === 'fencing');
+  const lastClients = new Map(fencings.map(({ node, client }) => [node, client]));
+  return [...lastClients].flatMap(([node, client]) => (client === POWER_ON_CLIENT ? node : []));
 }
 
 /** A sum of an upper and a lower limit is neither. */

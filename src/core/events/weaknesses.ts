@@ -32,6 +32,8 @@ export interface AssessmentRequest {
   readonly lostNodes: readonly string[];
   /** The nodes whose last fencing has failed. */
   readonly unfencedNodes: readonly string[];
+  /** The nodes that could not be switched on after their last fencing. */
+  readonly unpoweredNodes: readonly string[];
 }
 
 /** A problem that a fault has left, with its advice. It has no alert of its own, so the alerts of that fault name it. */

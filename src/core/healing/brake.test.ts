@@ -17,12 +17,12 @@ import {
   step,
   WAITING,
 } from '../../../test/support/clusters/paper-healing.ts';
-import { OUTDATED_PEERS, withHealingNotes } from '../cib/healing-notes.ts';
+import { withHealingNotes } from '../cib/healing-notes.ts';
 import { formatPlace } from '../cib/note-fields.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { retryOutline } from '../report/status/retries.ts';
 import { healsItself } from '../status/healing-settings.ts';
-import { withAttribute, type XmlElement } from '../xml/element.ts';
+import type { XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
 import { clearFencedCounts } from './rehearse.ts';
 import { listExecutedActions, listFailedServices, listObstacles } from './services.ts';
@@ -36,10 +36,9 @@ const afterFencings = (cib: XmlElement, nodes: readonly string[], change = {}) =
   });
 const STOPPED = load(run(load(RUNNING, define('web', 'meta target-role=Stopped'))), define('web'));
 
-test('a failure that fences its node is noted once, and only with self-heal on all nodes', () => {
+test('a failure that fences its node is noted once, and only with self-heal', () => {
   const failed = failStop(RUNNING, 'a');
   assert.deepEqual(listFenced(step(failed)), ['a']);
-  assert.deepEqual(listFenced(withAttribute(failed, OUTDATED_PEERS, 'c')), []);
   assert.deepEqual(listFenced(load(failed, define('web', 'meta self-heal=false'))), []);
   assert.deepEqual(listFenced(report(failed, 'mail_monitor_10000@a=1')), ['a']);
 });

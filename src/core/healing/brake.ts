@@ -5,12 +5,7 @@
  * A confined failure gets a node fenced only if it is a stop that other work needs (`failed-stops.ts`).
  */
 
-import {
-  type FencedFailure,
-  OUTDATED_PEERS,
-  readHealingNotes,
-  withFencedFailures,
-} from '../cib/healing-notes.ts';
+import { type FencedFailure, readHealingNotes, withFencedFailures } from '../cib/healing-notes.ts';
 import { hasIncarnation, isSameBoot, readIncarnation } from '../cib/incarnations.ts';
 import { isSamePlace } from '../cib/note-fields.ts';
 import { getPrimitiveId, listPrimitiveIds, listTies } from '../health/ties.ts';
@@ -30,7 +25,6 @@ import { findPlacedResource, getPlaceId, getServiceId, healsItself } from '../st
 import { findOnFail } from '../status/history/apply-record.ts';
 import { findLastRecord, listRecordsAt } from '../status/place-records.ts';
 import { toPlace } from '../transition/actions.ts';
-import { attribute } from '../xml/element.ts';
 import { continuesWithout, listLostMembers } from './affordable-fencings.ts';
 import { isLastToStay } from './held-shutdowns.ts';
 import { GOOD_RUNNING_MS } from './old-failures.ts';
@@ -44,9 +38,6 @@ export function followFencedFailures(plan: Schedule): readonly FencedFailure[] {
   let fenced: readonly FencedFailure[] = readHealingNotes(status.cib).fenced.filter(failure =>
     isInForce(status, failure),
   );
-
-  // A node of 0.4.0 does not delete such a note at a cleanup. So while one is present, no new note is written.
-  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(plan, fenced);
 
   for (const failed of [...status.failures, ...listStopsOnLostGuests(status)]) {
     // An unclean node is about to be fenced. A guest is fenced by the restart of its machine or container, which `remoteReset` requests.
@@ -214,7 +205,7 @@ function describeFencedFailure(
     definition: digestDefinition(resource),
     // One such fencing engages the brake: without `self-heal`, the node would not have been fenced at all.
     isOfAttempt: isConfined(status, failure),
-    // Only the notes of release 0.5.0 bar other nodes than their own.
+    // A new note bars only its own node.
     countsForAllNodes: false,
     isDeferred: false,
     // If all other members are shutting down, this one would boot alone and get no quorum. An attempt must not cause that,

@@ -1,7 +1,7 @@
 /** A person's decision stands: the holds, in which `self-heal` neither retries a service nor clears its old failures. */
 
 import { formatList } from '../base/text.ts';
-import { findConfinedFailure, OUTDATED_PEERS } from '../cib/healing-notes.ts';
+import { findConfinedFailure } from '../cib/healing-notes.ts';
 import { concernsResource, listProcedures } from '../cib/procedure-records.ts';
 import type { Hold } from '../cib/retry-note.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
@@ -10,7 +10,6 @@ import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../status/fenced-failures.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import type { OnFail } from '../status/operations.ts';
-import { attribute } from '../xml/element.ts';
 import { findMissingSetting, mayClearUnasked } from './coverage.ts';
 import { type Failure, findFamily, isActiveAt, listObstacles, type Service } from './services.ts';
 
@@ -110,9 +109,6 @@ export function findClusterHold(status: ClusterStatus, id: string): Hold | undef
 
   const unclean = listUnfencedNodes(status);
   if (unclean.length > 0) return { kind: 'fencing', nodeList: formatList(unclean.map(({ name }) => name)) };
-
-  const outdated = attribute(cib, OUTDATED_PEERS);
-  if (outdated !== undefined) return { kind: 'outdated-peer', nodeList: outdated };
 
   const procedure = listProcedures(cib, now).find(
     record =>

@@ -140,11 +140,15 @@ test('an offline node resolves no problem of any kind', () => {
   const offline = readClusterStatus({ cib: inject(REPAIRED.cib, { nodesDown: ['node2'] }, now), now });
   const kinds = Object.entries(PROBLEM_TABLE).flatMap(([kind, { alerts }]) => ('no' in alerts ? [] : kind));
   const released = 'replica vote carrier procedure quorum roll commits unwatched held serving'.split(' ');
-  for (const word of [...kinds, ...released]) {
+  for (const word of [...kinds, ...released].filter(kind => kind !== 'messages-stalled')) {
     const weakness = { id: `${word} node2`, subjects: ['node2'] };
     assert.equal(answer(REPAIRED, weakness), 'absent', word);
     assert.equal(answer(offline, weakness), 'unknown', word);
   }
+});
+
+test('the DC never ends the stall of a node, which the CIB does not show', () => {
+  assert.equal(answer(REPAIRED, { id: 'messages-stalled node2', subjects: ['node2'] }), 'unknown');
 });
 
 test('a node with a stopped pacemakerd and a running Corosync resolves nothing', () => {

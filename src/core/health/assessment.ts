@@ -3,6 +3,7 @@
 import { lookUp } from '../base/table.ts';
 import { instant } from '../base/time.ts';
 import type { Assessment, AssessmentRequest, Weakness } from '../events/weaknesses.ts';
+import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { AlertRule } from './problem-row.ts';
@@ -58,12 +59,18 @@ const toFailedFencing = (target: string): FencingEvent => ({
   origin: '',
 });
 
+const toFailedPowerOn = (target: string): FencingEvent => ({
+  ...toFailedFencing(target),
+  action: 'on',
+  client: POWER_ON_CLIENT,
+});
+
 export function assessProblems(
   status: ClusterStatus,
-  { open = [], lostNodes, unfencedNodes = [] }: Partial<AssessmentRequest> = {},
+  { open = [], lostNodes, unfencedNodes = [], unpoweredNodes = [] }: Partial<AssessmentRequest> = {},
 ): Assessment {
   const rows = Object.values(PROBLEM_TABLE).filter(row => !('no' in row.alerts) || isLeftToFault(row));
-  const fencing = unfencedNodes.map(toFailedFencing);
+  const fencing = [...unfencedNodes.map(toFailedFencing), ...unpoweredNodes.map(toFailedPowerOn)];
   const resources = addServiceStates(listRows(status), judgeServices(status));
   const findings = runFinders(status, { rows: resources, fencing, lostNodes }, rows);
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../base/time.ts';
+import { REDIS } from '../crm-language/recipes/redis.ts';
 import { fillTemplate, TEMPLATES } from '../crm-language/recipes/templates.ts';
 import { settle } from '../rehearsal/settle.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
@@ -11,7 +12,7 @@ import { createOverview } from './overview.ts';
 import { selectWarnings } from './problems.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
-const fill = (name, values) => fillTemplate(name, TEMPLATES[name], values).text;
+const fill = (name, values) => fillTemplate(name, name === 'redis' ? REDIS : TEMPLATES[name], values).text;
 const start = text =>
   startOnPaper(
     `node 1: n1\nnode 2: n2\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=1000\n${text}`,

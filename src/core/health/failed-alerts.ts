@@ -1,11 +1,6 @@
 /** While its agent fails, each alert is lost, and the silence looks like a cluster that is well. */
 
-import {
-  findFailedOutcome,
-  identifyAlert,
-  listAlertFailures,
-  xpathOfAlertFailure,
-} from '../cib/alert-failures.ts';
+import { findAlertFailure, identifyAlert, listAlertFailures } from '../cib/alert-failures.ts';
 import { readAlerts } from '../cib/alerts.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { createRuleContext } from '../status/configuration/attribute-sets.ts';
@@ -17,17 +12,17 @@ export function findFailedAlerts({ cib, nodes, rules }: ClusterStatus): readonly
   return readAlerts(cib, createRuleContext(rules, {})).flatMap(alert =>
     nodes.flatMap(({ name: node }): readonly Finding[] => {
       const place = { node, key: identifyAlert(alert) };
-      const outcome = findFailedOutcome(cib, place);
-      if (outcome === undefined) return [];
+      const failure = findAlertFailure(cib, place);
+      if (failure === undefined) return [];
 
-      const command = `cibadmin --delete --xpath "${xpathOfAlertFailure(place)}"`;
+      const command = `cibadmin --delete --xpath "${failure.xpath}"`;
       return [
         {
           kind: 'failed-alert',
           severity: 'attention',
           subject: node,
           cause: alert.id,
-          text: `The agent of the alert ${alert.id} has failed on ${node}: ${outcome}`,
+          text: `The agent of the alert ${alert.id} has failed on ${node}: ${failure.outcome}`,
           details: `That alert is lost. ${alert.path} runs as hacluster, and the log of ${node} has its output. After the repair, send a test from the web page of ${node}, or delete this note: ${command}`,
           command,
         },

@@ -1,4 +1,6 @@
 /** The failed attempts in the fencing history. The CIB has no record of them. */
+import { isDownWithoutHistory } from '../cib/node-state.ts';
+import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { FinderContext, Finding } from './problems.ts';
@@ -31,7 +33,7 @@ export const findFailedUnfencings = (
 ): readonly Finding[] =>
   nodes.flatMap(({ name, online, unclean }): readonly Finding[] => {
     const event = options.unfencing && online && !unclean ? findLastEnded(events, name) : undefined;
-    if (event?.state !== 'failed' || event.action !== 'on') return [];
+    if (event?.state !== 'failed' || event.action !== 'on' || event.client === POWER_ON_CLIENT) return [];
     return [
       {
         kind: 'unfencing-failed',
@@ -39,6 +41,29 @@ export const findFailedUnfencings = (
         subject: name,
         text: `The unfencing of ${name} has failed`,
         details: `Services that need it do not start. ${formatFailure(event)} Repair the fence device; the cluster tries again.`,
+      },
+    ];
+  });
+
+/** A node that has joined since has an operation history, also after a later shutdown. */
+export const findFailedPowerOns = (
+  { nodes }: ClusterStatus,
+  { fencing: events }: Pick<FinderContext, 'fencing'>,
+): readonly Finding[] =>
+  nodes.flatMap(({ name, kind, online, pending, nodeState }): readonly Finding[] => {
+    const event = findLastEnded(events, name);
+    if (event?.client !== POWER_ON_CLIENT || event.state !== 'failed' || online || pending) return [];
+    if (kind === 'cluster' && !isDownWithoutHistory(nodeState)) return [];
+
+    const reason = event.reason === undefined ? '' : ` The ${event.reason}.`;
+    return [
+      {
+        kind: 'power-on-failed',
+        severity: 'attention',
+        subject: name,
+        nodes: [name],
+        text: `${name} was fenced, and could not be switched on again`,
+        details: `Check the server and its fence device, and switch it on.${reason}`,
       },
     ];
   });

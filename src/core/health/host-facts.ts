@@ -16,7 +16,7 @@ import type { ResourceStatus } from '../status/cluster-status.ts';
 
 export interface CheckedNode {
   readonly name: string;
-  readonly check: Pick<NodeCheck, 'time' | 'keyId' | 'contentKeyId'>;
+  readonly check: Pick<NodeCheck, 'time' | 'contentKeyId'>;
   readonly facts: readonly HostFact[];
   readonly folders?: ServiceCheck['folders'];
   /** See `findDeclarer`. */
@@ -136,10 +136,8 @@ function listFileDifferences(id: string, spare: CheckedFile, active: CheckedFile
 }
 
 function hasOtherContent({ fact, check }: CheckedFile, other: CheckedFile): boolean {
-  if (fact.content !== undefined && other.fact.content !== undefined)
-    return check.contentKeyId === other.check.contentKeyId && fact.content !== other.fact.content;
-  const hasOldDigests = fact.value !== '' && other.fact.value !== '' && check.keyId === other.check.keyId;
-  return hasOldDigests && fact.value !== other.fact.value;
+  const hasDigests = fact.content !== undefined && other.fact.content !== undefined;
+  return hasDigests && check.contentKeyId === other.check.contentKeyId && fact.content !== other.fact.content;
 }
 
 /** The entries in which a folder differs, if both results are fresh. */

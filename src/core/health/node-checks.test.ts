@@ -148,12 +148,17 @@ test('the digest of a definition does not depend on a password', () => {
   assert.equal(digest('one'), digest('two'));
 });
 
-const file = (value, more = {}) => ({ kind: 'file', name: '/etc/shop', value, ...more });
+const file = (content, more = {}) => ({
+  kind: 'file',
+  name: '/etc/shop',
+  ...(content === 'missing' ? { value: content } : { value: '', content }),
+  ...more,
+});
 const outcome = value => ({ kind: 'test', name: 'nginx', value });
 const LATER = { changed: now / 1000 + 1 };
 const DROP_IN = { name: '/etc/systemd/system/shop.service.d/test.conf' };
 const DATA = { name: '/srv/data' };
-for (const [title, active, spare, expected, keyId = 'key'] of [
+for (const [title, active, spare, expected, contentKeyId = 'key'] of [
   [
     'a test that fails on the spare',
     outcome('passed'),
@@ -195,7 +200,7 @@ for (const [title, active, spare, expected, keyId = 'key'] of [
   test(`the comparison judges ${title}`, () => {
     const first = withCheck(START, 'node1', { services: [{ id: 'shop', facts: [active] }] });
     assert.match(
-      list(withCheck(first, 'node2', { keyId, services: [{ id: 'shop', facts: [spare] }] })),
+      list(withCheck(first, 'node2', { contentKeyId, services: [{ id: 'shop', facts: [spare] }] })),
       expected,
     );
   });

@@ -27,6 +27,7 @@ import {
   reverseTie,
   traceDependents,
 } from './ties.ts';
+import { readTimeout } from './timing.ts';
 
 /** Two checks in a row are missing. */
 const MAX_AGE_MS = 130 * 60_000;
@@ -162,6 +163,8 @@ export function stillHolds(status: ClusterStatus, finding: NodeFinding): boolean
   if (resource === undefined) return true;
   // An administrator works on it.
   if (!resource.flags.managed || node.maintenance) return false;
+  if (finding.leastStopMs !== undefined)
+    return readTimeout(status, resource, { operation: 'stop', interval: 0 }) < finding.leastStopMs;
   // A later probe, start or stop has found the second copy, or has ended it.
   if (finding.isStray) return !listActiveIds(node).has(id) && listLaterRecords(status, finding).length === 0;
   if (finding.obstacle === undefined) return true;
@@ -318,8 +321,7 @@ function findMissingChecks(status: ClusterStatus): readonly Finding[] {
     subject: names.length === 1 ? names.join() : '',
     nodes: names,
     text: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not been checked`,
-    details:
-      'A node checks itself about two minutes after its start, unless it has Pacemaker or a release up to 0.5.0.',
+    details: 'A node checks itself about two minutes after its start, unless it has Pacemaker.',
   };
   return [...stale, note];
 }

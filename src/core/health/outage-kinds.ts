@@ -1,6 +1,7 @@
 /** Rows of `problem-table.ts`: services and nodes that have failed, or wait. */
 
 import { findFailures } from './failed-operations.ts';
+import { findFailedPowerOns } from './fencing-attempts.ts';
 import { findHeldServices } from './held-services.ts';
 import { findDroppedChanges, findNodeProblems, findQuorumProblem } from './node-problems.ts';
 import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
@@ -86,7 +87,7 @@ export const OUTAGE_KINDS = {
     isLiveOnly: true,
     severities: ['note'],
     meaning:
-      'A service has a `check-url` that is not requested, as in maintenance, without a monitor, or on a node with an older release.',
+      "A service has a `check-url` that is not requested, as in maintenance, without a monitor, or on a remote node with Pacemaker's daemon.",
     page: 'operating/own-application.md#does-it-serve',
     warns: { no: 'passing' },
     alerts: { no: 'passing' },
@@ -233,5 +234,13 @@ export const OUTAGE_KINDS = {
     page: 'operating/self-healing.md#the-brake-on-fencing',
     warns: { no: 'incident' },
     alerts: { no: 'incident' },
+  },
+  'power-on-failed': {
+    finders: [findFailedPowerOns],
+    severities: ['attention'],
+    meaning: 'A fencing has switched a node off, and its device has failed to switch it on again.',
+    page: 'operating/fencing.md#a-host-stays-off',
+    warns: 'yes',
+    alerts: { afterSeconds: 30 },
   },
 } as const;

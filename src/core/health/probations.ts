@@ -42,7 +42,7 @@ export function findProbationMs({ operations }: ResourceStatus): number {
     : Math.max(PROBATION_MS, Math.min(...intervals) + MONITOR_MARGIN_MS);
 }
 
-/** False under a DC of 0.5.0, for a file of Pacemaker, and until the first transition of a new DC. */
+/** False for a file of Pacemaker, and until the first transition of a new DC. */
 export const hasCurrentNotes = ({ cib, dc }: ClusterStatus): boolean => readServiceNotes(cib).dc === dc?.name;
 
 const isInstance = (resource: ResourceStatus): boolean => getTopResource(resource).kind === 'clone';

@@ -1,7 +1,6 @@
 /**
  * Each kind of problem: its finders, its description, and whether it warns and alerts. The status, `crm_mon -s`, the metrics, the page,
  * the alerts and docs/reference/problems.md follow from these rows. Problems of one severity are listed in this order.
- * Scripts match the begin of the line of `crm_mon -s`, so a new row follows the released ones of its file.
  */
 
 import { OUTAGE_KINDS } from './outage-kinds.ts';

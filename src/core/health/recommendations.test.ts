@@ -73,19 +73,23 @@ test('the predicted restart includes the repetitions of the monitor and of the s
 
 test('the health names a remote node whose present daemon ignores the options', () => {
   const support = formatOptionSupport({ id: 'first', daemon: { supportsOptions: true } });
-  const find = (incarnation, meta) => {
+  const find = (incarnation, meta, changes = {}) => {
     const xml = element('node_state', { uname: 'far', remote_node: 'true', incarnation, ...support });
     const node = {
       name: 'far',
       kind: 'remote',
       online: true,
-      activeResources: [state(meta).resourceById.get('web')],
+      activeResources: [{ ...state(meta).resourceById.get('web'), ...changes }],
     };
     return findIgnoredOptions({ cib: element('cib', {}, [element('status', {}, [xml])]), nodes: [node] });
   };
   assert.match(find('second', { 'monitor-retries': '1' })[0].text, /no effect on far$/);
   assert.deepEqual(find('first', { 'monitor-retries': '1' }), []);
   assert.deepEqual(find('second', {}), []);
+
+  // Nobody has set the default of an address.
+  const agent = { standard: 'ocf', provider: 'heartbeat', type: 'IPaddr2' };
+  assert.deepEqual(find('second', {}, { agent }), []);
 });
 
 test('no token is recommended for a pause of minutes', () =>

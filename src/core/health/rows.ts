@@ -58,6 +58,8 @@ export interface RowService extends Pick<ServiceState, 'state' | 'parts' | 'lack
 export interface Viewpoint {
   /** The status is the result of a simulation, in which no other partition exists. */
   readonly isSimulated?: boolean;
+  /** The node from which the status was read, if it gets no messages. */
+  readonly stalledNode?: string | undefined;
 }
 
 /** All resources, each before its members. */

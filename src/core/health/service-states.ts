@@ -215,7 +215,7 @@ function findIntendedChange(status: ClusterStatus, supply: Supply): Verdict | un
   return isIntended ? { state: 'changing', since: changing.get(id) } : undefined;
 }
 
-/** A successor of 0.5.0 never replaces the notes, so they count only for this time. */
+/** The notes count only for this time: without a successor that runs its scheduler, they would hide the outage for ever. */
 const HANDOVER_MS = 60_000;
 
 /** A DC that shuts down stops its services, and can leave their starts to its successor. */
@@ -430,7 +430,7 @@ function findRunTime(status: ClusterStatus, { copies, needsPrimary }: Supply): n
   return Math.max(...byPart.map(same => Math.min(...same.map(copy => findStartTime(status, [copy]) ?? 0))));
 }
 
-/** A DC of 0.5.0 notes only the outages that `self-heal` works on. */
+/** Until a new DC has written its notes, only the outages that `self-heal` works on have a time. */
 function findDownTime(status: ClusterStatus, id: string): number | undefined {
   if (hasCurrentNotes(status)) return readServiceNotes(status.cib).down.get(id);
   return listOutages(status).find(outage => outage.id === id)?.since;

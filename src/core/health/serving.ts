@@ -103,9 +103,8 @@ function explainMissingCheck({ resource, node, calls }: CheckedCopy): string {
     return 'check-url counts only on the primitive itself.';
   if (resource.flags.maintenance || node.maintenance) return 'In maintenance, no monitor and no check runs.';
   if (calls.length === 0) return 'The check runs only beside a recurring monitor.';
-  if (resource.meta.has('check-address') && node.kind !== 'cluster')
-    return "With check-address, the check needs a pacemaker-remoted that is newer than 0.7.0 and not Pacemaker's.";
-  return "The check needs a result of the monitor, and an executor that is newer than 0.6.0 and not Pacemaker's.";
+  if (node.kind === 'cluster') return 'The check begins after the first result of the monitor.';
+  return "The check needs a result of the monitor, and a pacemaker-remoted that is up to date and not Pacemaker's.";
 }
 
 export const findNotChecked = (status: ClusterStatus): readonly Finding[] =>

@@ -92,6 +92,7 @@ export function qualifyOutageBegin(services: readonly DownService[]): string {
 
 /** These explain other problems. */
 const ROOT_KINDS: readonly Problem['kind'][] = [
+  'messages-stalled',
   'no-quorum',
   'node-lost',
   'node-never-joined',

@@ -146,3 +146,9 @@ export const findTicketDependents = memoize(
     );
   },
 );
+
+/** The resource, and all that colocations tie to it in either direction. */
+export function listCompanions(status: ClusterStatus, id: string): ReadonlySet<Part> {
+  const colocations = listTies(status).filter(({ kind }) => kind === 'colocation');
+  return traceDependents([...colocations, ...colocations.map(reverseTie)])([id]);
+}

@@ -54,12 +54,9 @@ test('the fencing by a disk must have time for msgwait', () => {
   assert.match(check({}, { sbd: { ...sbd, messageWaitMs: 45_000 } }), /^msgwait/);
 });
 
-test('two nodes need a delay, and that of the priority must be the longest', () => {
+test('two nodes need no delay, and that of the priority must be the longest', () => {
   const times = { corosync: corosyncOf(2, '', 'two_node: 1') };
-  assert.match(
-    check({ resources: formatDevice('f', {}) }, times),
-    /no fence device has a delay.*"crm resource param f set pcmk_delay_base n1:10s", n1 has a lead/,
-  );
+  assert.equal(check({ resources: formatDevice('f', {}) }, times), '');
   const resources = formatDevice('f', { pcmk_delay_base: 'n1:10s' });
   assert.equal(check({ resources }, times), '');
   assert.match(

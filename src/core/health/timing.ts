@@ -2,8 +2,9 @@
 import { formatSeconds } from '../base/duration-text.ts';
 import { type CorosyncTimes, getVoteTime } from '../corosync/times.ts';
 import { type Device, getDelayRange } from '../daemons/fencer/device.ts';
+import { hasChosenDelay, TWO_NODE_DELAY } from '../daemons/fencer/two-node-delay.ts';
 import { readActionTimeout } from '../model/fence-parameters.ts';
-import { type NodeName, stripInstanceNumber } from '../model/names.ts';
+import { type NodeName, nodeName, stripInstanceNumber } from '../model/names.ts';
 import type { OperationRecord } from '../operation-history/operation-record.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { PlacedDevice } from '../scheduler/device-placement.ts';
@@ -26,7 +27,7 @@ export const checkTiming = (status: ClusterStatus, times: HostTimes): readonly s
   ...new Set([
     ...checkConsensus(times),
     ...checkConditions(status, times),
-    ...(status.options.fencingEnabled ? [...checkSbd(status, times), ...checkDelays(status, times)] : []),
+    ...(status.options.fencingEnabled ? [...checkSbd(status, times), ...checkDelays(status)] : []),
   ]),
 ];
 
@@ -85,25 +86,26 @@ const listTargetDevices = (status: ClusterStatus) =>
       })),
     );
 
-function checkDelays(status: ClusterStatus, { corosync }: HostTimes): readonly string[] {
-  const devices = listTargetDevices(status);
-  const longestMs = Math.max(0, ...devices.map(({ delayMs }) => delayMs));
+function checkDelays(status: ClusterStatus): readonly string[] {
+  const longestMs = Math.max(0, ...listTargetDevices(status).map(({ delayMs }) => delayMs));
   const { priorityFencingDelay } = status.options;
-  if (priorityFencingDelay > 0) {
-    return priorityFencingDelay > longestMs
-      ? []
-      : [
-          `priority-fencing-delay (${formatSeconds(priorityFencingDelay)}) is not longer than the delay of a fence device (${formatSeconds(longestMs)}): the node with the higher priority can be fenced first`,
-        ];
-  }
-  // Most agents have a parameter `delay` of their own.
-  const hasDelay = longestMs > 0 || devices.some(({ device }) => Number(device.parameters.delay) > 0);
-  const [first] = devices;
-  if (!corosync?.isTwoNode || first === undefined || hasDelay) return [];
-  const command = `crm resource param ${stripInstanceNumber(first.device.id)} set pcmk_delay_base ${first.target}:10s`;
+  if (priorityFencingDelay === 0 || priorityFencingDelay > longestMs) return [];
   return [
-    `no fence device has a delay: two nodes that lose their connection can switch each other off; set pcmk_delay_base or priority-fencing-delay. After "${command}", ${first.target} has a lead of 10 s`,
+    `priority-fencing-delay (${formatSeconds(priorityFencingDelay)}) is not longer than the delay of a fence device (${formatSeconds(longestMs)}): the node with the higher priority can be fenced first`,
   ];
+}
+
+/** The time that the survivor of two nodes waits before it fences the target; see `fencer/two-node-delay.ts`. */
+export function predictTwoNodeDelay(status: ClusterStatus, target: string, { corosync }: HostTimes): number {
+  const { fencingEnabled, priorityFencingDelay } = status.options;
+  if (!corosync?.isTwoNode || corosync.quorumDeviceMs > 0 || !fencingEnabled) return 0;
+
+  const nodes = status.nodes.filter(({ kind }) => kind === 'cluster');
+  const [lowest] = nodes.toSorted((left, right) => Number(left.id) - Number(right.id));
+  const isRaceDecided =
+    priorityFencingDelay > 0 ||
+    listTargetDevices(status).some(entry => hasChosenDelay(entry.device, nodeName(entry.target)));
+  return lowest?.name === target && !isRaceDecided ? TWO_NODE_DELAY : 0;
 }
 
 /** The longest time of a means that succeeds: a device with its delay, all devices of a level, or the watchdog. */

@@ -23,6 +23,6 @@ export const findUnverifiedStops = (status: ClusterStatus) =>
         text: `verify-stop finds no process, address or mount of ${id} on ${node.name}`,
         details:
           'Its stop counts as the agent reports it. If it was started by hand or before the option was set, restart it. ' +
-          `If its agent uses "su -", name its pid file in a parameter.${node.kind === 'cluster' ? '' : ' A pacemaker-remoted of 0.3.0 needs an upgrade.'}`,
+          'If its agent uses "su -", name its pid file in a parameter.',
       })),
   );

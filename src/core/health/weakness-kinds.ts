@@ -1,3 +1,4 @@
+import { MIN_STALL_SECONDS } from '../model/stalled-messages.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findClosedGates } from './closed-gates.ts';
 import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
@@ -10,6 +11,7 @@ import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
 import { findLostCarriers, findLostGateways, findLostRedundancy } from './redundancy.ts';
 import { findRollFailures } from './roll-failures.ts';
 import { findStalledActions } from './stalled-actions.ts';
+import { findStalledMessages, listAllNodes } from './stalled-messages.ts';
 import { findStalls } from './stalls.ts';
 import { findUnhealthyNodes } from './unhealthy-nodes.ts';
 import { listIdleSubjects, listUnmonitoredSubjects } from './unknown-subjects.ts';
@@ -275,5 +277,15 @@ export const WEAKNESS_KINDS = {
     page: 'operating/postgresql-changes.md#a-pooler-that-waits',
     warns: 'yes',
     alerts: { afterSeconds: 30 },
+  },
+  'messages-stalled': {
+    finders: [findStalledMessages],
+    isLiveOnly: true,
+    severities: ['failed'],
+    meaning:
+      'Corosync does not return the messages of a node to it. Only that node shows the problem, and sends the alert. With a long token or a quorum device, it waits longer than 30 s.',
+    page: 'operating/troubleshooting.md#corosync-delivers-no-messages',
+    warns: 'yes',
+    alerts: { afterSeconds: MIN_STALL_SECONDS, listUnknown: listAllNodes },
   },
 } as const;

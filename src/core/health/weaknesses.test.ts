@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../base/time.ts';
 import { MISSING_VOTE } from '../model/quorum-device-attribute.ts';
+import { QUORUM_RULES } from '../model/quorum-rules.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { createOverview } from './overview.ts';
 import { selectWarnings } from './problems.ts';
@@ -67,8 +68,11 @@ for (const [title, scores, expected, more = ''] of [
 
 test('a missing vote is a failure if the next loss of a node would cost the quorum', () => {
   const [missing, text] = [`"${MISSING_VOTE}"=true`, 'n1 has no vote from the quorum device'];
-  assert.deepEqual(listWarnings([missing, '']), [`failed: ${text}`]);
-  assert.deepEqual(listWarnings([missing, '', '', '']), [`attention: ${text}`]);
+  const withRules = (rules: string): string => `${missing} "${QUORUM_RULES}"="${rules} device=1"`;
+  assert.deepEqual(listWarnings([withRules('votes=1:1,2:1 expected=3'), '']), [`failed: ${text}`]);
+  assert.deepEqual(listWarnings([withRules('votes=1:1,2:1,3:1,4:1 expected=5'), '', '', '']), [
+    `attention: ${text}`,
+  ]);
 });
 
 test('the constraints of a killed drain are an unfinished procedure', () => {

@@ -33,6 +33,7 @@ const deletion: CibWriteMessage = {
   request: { kind: 'cib', operation: 'delete-all', xpath: "//nvpair[@id='x']", force: false },
   identity: { user: 'hacluster', groups: [] },
   sentAt: instant(0),
+  zoneOffset: 0,
 };
 
 const messages: readonly CibMessage[] = [

@@ -1,8 +1,11 @@
 /** Encodes messages of the CIB managers as `cib_command` elements, with Pacemaker's names where they exist. */
+
 import { unreachable } from '../base/assert.ts';
 import { instant } from '../base/time.ts';
 import type { CibOperation } from '../cib/call.ts';
+import { TRIAL } from '../cib/call.ts';
 import { formatMark, formatOrigin, parseMark, parseNodeNames, parseOrigin } from '../cib/lineage.ts';
+import { TRIAL_FLAGS } from '../previous-release/sent-flags.ts';
 import { type AttributeValues, attribute, child, element, type XmlElement } from '../xml/element.ts';
 import type { CibMessage, CibWriteMessage, Position } from './cib.ts';
 import type { CibRequest } from './client.ts';
@@ -207,14 +210,16 @@ function decodeWrite(xml: XmlElement): CibWriteMessage | undefined {
     ...text('sudoUser', 'sudo-user'),
   };
   const sentAt = instant(Number(attribute(xml, 'at') ?? 0));
-  const zone = attribute(xml, 'zone');
   return {
     kind: 'write',
     call: Number(attribute(xml, 'cib_callid') ?? 0),
     request,
     identity,
     sentAt,
-    ...(zone === undefined ? {} : { zoneOffset: Number(zone) }),
+    zoneOffset: Number(attribute(xml, 'zone')),
     ...text('validAt', 'valid-at'),
   };
 }
+
+/** The output of a trial whose patchsets would be accepted. */
+export const TRIAL_ANSWER: XmlElement = element(TRIAL, TRIAL_FLAGS);

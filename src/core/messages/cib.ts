@@ -61,8 +61,8 @@ const WRITE = record({
   identity: CLIENT_IDENTITY,
   /** Time of the sender's clock. */
   sentAt: TIME,
-  /** The sender's local time: minutes east of UTC. Absent in messages of earlier versions. */
-  zoneOffset: optional(number()),
+  /** The sender's local time: minutes east of UTC. */
+  zoneOffset: number(),
   /** The result is valid if the write is applied at this place in the total order: the sender has checked it. */
   validAt: optional(TEXT),
 });

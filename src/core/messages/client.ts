@@ -22,6 +22,7 @@ import type { Duration } from '../base/time.ts';
 import { CIB_CALL, type Problem } from '../cib/call.ts';
 import type { NodeName, ResourceId } from '../model/names.ts';
 import { ELEMENT, type XmlElement } from '../xml/element.ts';
+import { CANDIDATES } from './inspection.ts';
 
 /** An account of the operating system. */
 export const USER = record({ user: TEXT, groups: list(TEXT) });
@@ -149,6 +150,8 @@ const CLIENT_REQUEST = variants('kind', {
   reload: record({ resource: name<ResourceId>(), node: NODE }),
   /** Runs the check of a host. The reply follows its end. */
   check: record({ node: NODE }),
+  /** Looks for the harms that new resources would do on a cluster node. */
+  inspect: record({ node: NODE, candidates: CANDIDATES }),
   subscribe: record({ topics: list(TOPIC) }),
 });
 export type ClientRequest = TypeOf<typeof CLIENT_REQUEST>;
@@ -159,7 +162,7 @@ export type AttributeRequest = RequestOf<'attribute'>;
 export type ControllerRequest = RequestOf<'controller'>;
 export type EventsRequest = RequestOf<'events'>;
 export type FencerRequest = RequestOf<'fencer'>;
-export type TaskRequest = RequestOf<'log' | 'reload' | 'check'>;
+export type TaskRequest = RequestOf<'log' | 'reload' | 'check' | 'inspect'>;
 
 /**
  * Longer requests are refused. A configuration of this length has some 30,000 resources, and each step of its processing

@@ -1,6 +1,5 @@
 /**
- * Messages between `pacemakerd` and `pacemaker-execd` about remote nodes. Only for an executor whose reply `listed` has
- * `connections`.
+ * Messages between `pacemakerd` and `pacemaker-execd` about remote nodes.
  *
  * The connection resource is an action without `node`; its id is the name of the remote node. The executor performs it:
  *
@@ -17,7 +16,23 @@
  * result when the connection ends: the next holder has none until they are ordered again. Other unfinished
  * actions, and all actions without an open connection, fail with the status `notConnected`.
  */
-import type { ChannelInput, ChannelOutput } from './remote.ts';
+import {
+  ANY_TEXT,
+  BOOLEAN,
+  list,
+  number,
+  oneOf,
+  openRecord,
+  optional,
+  record,
+  type Shape,
+  TRUE,
+  type TypeOf,
+  type VariantsOf,
+  variants,
+} from '../base/shape.ts';
+import { ELEMENT } from '../xml/element.ts';
+import type { ChannelInput, ChannelOutput, RemoteDaemon } from './remote.ts';
 
 export const isConnectionAgent = (agent: {
   readonly standard: string;
@@ -25,42 +40,77 @@ export const isConnectionAgent = (agent: {
   readonly type: string;
 }): boolean => agent.standard === 'ocf' && agent.provider === 'pacemaker' && agent.type === 'remote';
 
-export type ConnectionRequest =
+export const REMOTE_DAEMON: Shape<RemoteDaemon> = openRecord({
+  version: ANY_TEXT,
+  uptimeSeconds: optional(number()),
+  startState: optional(ANY_TEXT),
+  keepsResults: optional(TRUE),
+  supportsOptions: optional(TRUE),
+});
+
+const CHANNEL_OUTPUT: Shape<ChannelOutput> = variants('kind', {
+  response: record({ channel: ANY_TEXT, id: number(), body: ELEMENT }),
+  event: record({ channel: ANY_TEXT, body: ELEMENT }),
+  destroy: record({ channel: ANY_TEXT }),
+});
+
+const CHANNEL_INPUT: Shape<ChannelInput> = variants('kind', {
+  new: openRecord({ channel: ANY_TEXT, service: ANY_TEXT }),
+  request: openRecord({
+    channel: ANY_TEXT,
+    id: number(),
+    flags: number(),
+    user: optional(ANY_TEXT),
+    client: optional(ANY_TEXT),
+    body: ELEMENT,
+  }),
+  destroy: openRecord({ channel: ANY_TEXT }),
+});
+
+export const CONNECTION_REQUESTS = {
   /** Answers `shutdown-requested`. If it is not accepted, the daemon exits and leaves its services running. */
-  | { readonly kind: 'answer-shutdown'; readonly node: string; readonly isAccepted: boolean }
+  'answer-shutdown': record({ node: ANY_TEXT, isAccepted: BOOLEAN }),
   /** The node was fenced: an open connection counts as lost. An attempt to connect continues. */
-  | { readonly kind: 'node-fenced'; readonly node: string }
+  'node-fenced': record({ node: ANY_TEXT }),
   /** Sends the value of `stonith-watchdog-timeout`. Unless it is 0, the daemon exits for good if `sbd` does not run. */
-  | { readonly kind: 'check-watchdog'; readonly node: string; readonly timeout: string }
+  'check-watchdog': record({ node: ANY_TEXT, timeout: ANY_TEXT }),
   /** Dropped if the channel has ended. */
-  | { readonly kind: 'channel'; readonly node: string; readonly message: ChannelOutput };
+  channel: record({ node: ANY_TEXT, message: CHANNEL_OUTPUT }),
+};
+export type ConnectionRequest = VariantsOf<'kind', typeof CONNECTION_REQUESTS>;
 
-export interface CertificateExpiry {
+const CERTIFICATE_EXPIRY = openRecord({
   /** The remote node that has connected with the certificate. Absent for this host. */
-  readonly node?: string;
+  node: optional(ANY_TEXT),
   /** ISO 8601 */
-  readonly expiry: string;
-}
+  expiry: ANY_TEXT,
+});
+export type CertificateExpiry = TypeOf<typeof CERTIFICATE_EXPIRY>;
 
-export type ConnectionReply =
+const CONNECTION_CHANGE = variants('kind', {
+  /** The daemon has got SIGTERM. */
+  'shutdown-requested': openRecord({}),
+  /** An open connection has ended without a `stop`. Precedes the failures of the monitor and of the unfinished actions. */
+  lost: openRecord({ reason: ANY_TEXT }),
+});
+export type ConnectionChange = TypeOf<typeof CONNECTION_CHANGE>;
+
+export const CONNECTION_REPLIES = {
   /** Sent each minute, if the host uses certificates. */
-  | { readonly kind: 'certificates'; readonly expiries: readonly CertificateExpiry[] }
-  | { readonly kind: 'connection'; readonly node: string; readonly change: ConnectionChange }
+  certificates: openRecord({ expiries: list(CERTIFICATE_EXPIRY) }),
+  connection: openRecord({ node: ANY_TEXT, change: CONNECTION_CHANGE }),
   /**
    * Each channel starts with `new`. It ends with `destroy` from either side, also when the connection to the remote node
    * ends, and without a message when `pacemakerd` disconnects. Channels that are opened while `pacemakerd` is not connected
    * follow the reply `listed`.
    */
-  | { readonly kind: 'channel'; readonly node: string; readonly message: ChannelInput };
-
-export type ConnectionChange =
-  /** The daemon has got SIGTERM. */
-  | { readonly kind: 'shutdown-requested' }
-  /** An open connection has ended without a `stop`. Precedes the failures of the monitor and of the unfinished actions. */
-  | { readonly kind: 'lost'; readonly reason: string };
+  channel: openRecord({ node: ANY_TEXT, message: CHANNEL_INPUT }),
+};
+export type ConnectionReply = VariantsOf<'kind', typeof CONNECTION_REPLIES>;
 
 /**
  * `connecting`: during `start` or `migrate_from`. `open`: also while a new executor connects again after an upgrade.
  * `leaving`: after `migrate_to`. `lost`: until the `stop`. `closed`: only results are left to acknowledge.
  */
-export type ConnectionPhase = 'connecting' | 'open' | 'leaving' | 'lost' | 'closed';
+export const CONNECTION_PHASE = oneOf('connecting', 'open', 'leaving', 'lost', 'closed');
+export type ConnectionPhase = TypeOf<typeof CONNECTION_PHASE>;

@@ -32,22 +32,28 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         message.devices.map(encodeOffer),
       );
     case 'run':
-      return element(ROOT, {
-        st_op: 'st_fence',
-        st_remote_op: message.id,
-        st_call_id: message.run,
-        st_delegate: message.peer,
-        st_device_id: message.device,
-        st_target: message.target,
-        st_device_action: message.action,
-        st_timeout: message.timeout,
-        st_max_wait: message.maxWait,
-        st_delay: message.delay,
-        st_requested_action: message.requestedAction,
-        st_clientname: message.client,
-        last: message.last,
-        st_target_incarnation: message.targetIncarnation,
-      });
+      return element(
+        ROOT,
+        {
+          st_op: 'st_fence',
+          st_remote_op: message.id,
+          st_call_id: message.run,
+          st_delegate: message.peer,
+          st_device_id: message.device,
+          st_target: message.target,
+          st_device_action: message.action,
+          st_timeout: message.timeout,
+          st_max_wait: message.maxWait,
+          st_delay: message.delay,
+          st_requested_action: message.requestedAction,
+          st_clientname: message.client,
+          last: message.last,
+          st_target_incarnation: message.targetIncarnation,
+        },
+        (message.powerOns ?? []).map(({ peer, device }) =>
+          element('st_power_on', { st_delegate: peer, st_device_id: device }),
+        ),
+      );
     case 'run-result':
       return element(ROOT, {
         st_op: 'st_fence_reply',
@@ -76,6 +82,7 @@ const encodeOffer = ({
   priority,
   unfencesAutomatically,
   staysOff,
+  switchesOnLater,
   timeouts,
   delay,
 }: OfferedDevice): XmlElement =>
@@ -85,6 +92,7 @@ const encodeOffer = ({
     priority,
     st_required: unfencesAutomatically,
     st_stays_off: staysOff,
+    st_on_later: switchesOnLater,
     st_delay_max: delay,
     st_on_timeout: timeouts.on,
     st_off_timeout: timeouts.off,
@@ -161,6 +169,10 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
 
 function decodeRun(from: XmlElement, id: string): FenceRun {
   const { target, action } = readTarget(from);
+  const powerOns = childrenNamed(from, 'st_power_on').map(powerOn => ({
+    peer: readNodeName(powerOn, 'st_delegate'),
+    device: readText(powerOn, 'st_device_id'),
+  }));
   return {
     kind: 'run',
     id,
@@ -175,6 +187,7 @@ function decodeRun(from: XmlElement, id: string): FenceRun {
     requestedAction: readText(from, 'st_requested_action') as FencingAction,
     client: readText(from, 'st_clientname'),
     last: readBoolean(from, 'last'),
+    ...(powerOns.length > 0 ? { powerOns } : {}),
     ...readOptionalText(from, 'st_target_incarnation', 'targetIncarnation'),
   };
 }
@@ -186,6 +199,7 @@ function decodeOffer(from: XmlElement): OfferedDevice {
     priority: readNumber(from, 'priority'),
     unfencesAutomatically: readBoolean(from, 'st_required'),
     ...(readBoolean(from, 'st_stays_off') ? { staysOff: true } : {}),
+    ...(readBoolean(from, 'st_on_later') ? { switchesOnLater: true } : {}),
     timeouts: {
       ...readOptionalDuration(from, 'st_on_timeout', 'on'),
       ...readOptionalDuration(from, 'st_off_timeout', 'off'),

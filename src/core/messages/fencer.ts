@@ -34,6 +34,8 @@ const OFFERED_DEVICE = record({
   unfencesAutomatically: BOOLEAN,
   /** In a reboot with several devices, this one is not switched on again. */
   staysOff: optional(BOOLEAN),
+  /** In such a reboot, the sender can run the `on` of this device after the result: see `powerOns` of a run. */
+  switchesOnLater: optional(BOOLEAN),
   /** Configured timeouts (`pcmk_off_timeout` …). Default: the timeout of the request. */
   timeouts: record({ on: optional(DURATION), off: optional(DURATION), reboot: optional(DURATION) }),
   /** Maximum delay of the device. */
@@ -97,6 +99,8 @@ export const FENCER_MESSAGE = variants('kind', {
     client: TEXT,
     /** The fencing is complete if this run succeeds. The peer sends the result if the coordinator has left by then. */
     last: BOOLEAN,
+    /** With the last `off` of a level. After the success of this run and of the fencing, each of these peers runs `on` with its device. */
+    powerOns: optional(list(record({ peer: NODE, device: TEXT }))),
     /** After the first run, for a peer that has joined since: see `cib/incarnations.ts`. */
     targetIncarnation: optional(TEXT),
   }),

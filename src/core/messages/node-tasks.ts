@@ -1,16 +1,20 @@
 /**
  * The tasks that a client can request from the executor of any node, their messages, and the XML form of these. A task needs root on
- * that node: it reads the log of a resource, reloads a unit, or checks the host.
+ * that node: it reads the log of a resource, reloads a unit, checks the host, or inspects it for a change.
  */
 
 import {
+  ANY_TEXT,
   BOOLEAN,
   COUNT,
   list,
   name,
+  number,
   oneOf,
+  openRecord,
   optional,
   record,
+  type Shape,
   TEXT,
   type TypeOf,
   variants,
@@ -19,6 +23,7 @@ import { encodeUtf8 } from '../base/text.ts';
 import type { NodeName } from '../model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
+import { CANDIDATES, decodeCandidate, encodeCandidate, FOUND_HARM } from './inspection.ts';
 
 /** An answer is in the total order of all messages, so a long one would delay the messages of a fencing. */
 export const MAX_LOG_BYTES = 32_000;
@@ -26,6 +31,8 @@ export const MAX_LOG_BYTES = 32_000;
 const MAX_LINES_BYTES = MAX_LOG_BYTES - 2000;
 const MAX_UNIT_LENGTH = 256;
 const MAX_REASON_LENGTH = 1000;
+/** One refuses the change, so the others can wait for the next attempt. */
+const MAX_HARMS = 20;
 
 /**
  * The time limits on the way of a request. Each is shorter than the one before it, so that the client gets the reason from the place
@@ -36,32 +43,61 @@ export const TASK_TIMEOUTS_MS = {
   // By default, systemd gives a reload 90 s.
   reload: { peer: 122_000, executor: 121_000, host: 120_000 },
   check: { peer: 122_000, executor: 121_000, host: 120_000 },
+  inspect: { peer: 27_000, executor: 26_000, host: 25_000 },
 } as const;
 
-export const TASK_KINDS = ['log', 'reload', 'check'] as const;
+/** The daemon of a remote node performs these. */
+export const REMOTE_TASK_KINDS = ['log', 'reload', 'check'] as const;
+const TASK_KINDS = [...REMOTE_TASK_KINDS, 'inspect'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
 
 /** The primitive of a task. `agent` is present if it can be a systemd unit. */
-export interface TaskSubject {
-  readonly resource: string;
-  readonly agent?: { readonly standard: string; readonly type: string };
-}
+const TASK_SUBJECT = record({ resource: TEXT, agent: optional(record({ standard: TEXT, type: TEXT })) });
+export type TaskSubject = TypeOf<typeof TASK_SUBJECT>;
 
-export type NodeTask = (TaskSubject & { readonly kind: 'log' | 'reload' }) | { readonly kind: 'check' };
+export const NODE_TASK = variants('kind', {
+  log: TASK_SUBJECT,
+  reload: TASK_SUBJECT,
+  check: record({}),
+  inspect: record({ candidates: CANDIDATES }),
+});
+export type NodeTask = TypeOf<typeof NODE_TASK>;
+export type RemoteTask = Exclude<NodeTask, { readonly kind: 'inspect' }>;
 
 /** `time`: milliseconds since 1970, by the clock of the node. */
 const LOG_LINE = record({ time: COUNT, text: TEXT });
 export type LogLine = TypeOf<typeof LOG_LINE>;
 
-const TASK_REFUSALS = ['no-such-object', 'not-connected', 'timeout', 'unsupported', 'failed'] as const;
+/** `exists`: another inspection is running. */
+const TASK_REFUSALS = [
+  'no-such-object',
+  'exists',
+  'not-connected',
+  'timeout',
+  'unsupported',
+  'failed',
+] as const;
 
 const TASK_ANSWER = variants('kind', {
   /** The journal of `unit`, or else the output of the agent. The oldest line is first. `isCut`: there are earlier lines. */
   log: record({ unit: optional(TEXT), lines: list(LOG_LINE), isCut: BOOLEAN }),
   done: record({}),
+  inspected: record({ harms: list(FOUND_HARM) }),
   refused: record({ refusal: oneOf(...TASK_REFUSALS), reason: TEXT }),
 });
 export type TaskAnswer = TypeOf<typeof TASK_ANSWER>;
+
+/** An answer as the executor reports it, before `fitAnswer`. */
+export const RAW_TASK_ANSWER: Shape<TaskAnswer> = variants('kind', {
+  log: openRecord({
+    unit: optional(ANY_TEXT),
+    lines: list(openRecord({ time: number(), text: ANY_TEXT })),
+    isCut: BOOLEAN,
+  }),
+  done: openRecord({}),
+  inspected: openRecord({ harms: list(openRecord({ resource: ANY_TEXT, text: ANY_TEXT })) }),
+  refused: openRecord({ refusal: oneOf(...TASK_REFUSALS), reason: ANY_TEXT }),
+});
 
 export const refuseTask = (refusal: (typeof TASK_REFUSALS)[number], reason: string): TaskAnswer => ({
   kind: 'refused',
@@ -69,20 +105,26 @@ export const refuseTask = (refusal: (typeof TASK_REFUSALS)[number], reason: stri
   reason,
 });
 
-const HOST_COMMANDS: Readonly<Record<TaskKind, string>> = {
+const HOST_COMMANDS: Readonly<Record<RemoteTask['kind'], string>> = {
   log: 'journalctl',
   reload: 'systemctl reload',
   check: 'systemctl start pacemaker-check',
 };
 
 /** A program on the way to the node performs no tasks. The advice names a command that the node has with any release. */
-export const refuseUnsupportedTask = (kind: TaskKind, node: string, cause: string): TaskAnswer =>
+export const refuseUnsupportedTask = (kind: RemoteTask['kind'], node: string, cause: string): TaskAnswer =>
   refuseTask('unsupported', `${cause}; use "${HOST_COMMANDS[kind]}" on ${node}`);
 
 /** `id` connects an answer with its request. */
 export const TASK_MESSAGE = variants('kind', {
-  /** `node` is the receiver, or a remote node that is connected to it. A check has an empty `resource`. */
-  request: record({ id: TEXT, task: oneOf(...TASK_KINDS), resource: TEXT, node: name<NodeName>() }),
+  /** `node` is the receiver, or a remote node that is connected to it. A check and an inspection have an empty `resource`. */
+  request: record({
+    id: TEXT,
+    task: oneOf(...TASK_KINDS),
+    resource: TEXT,
+    node: name<NodeName>(),
+    candidates: optional(CANDIDATES),
+  }),
   answer: record({ id: TEXT, answer: TASK_ANSWER }),
 });
 export type TaskMessage = TypeOf<typeof TASK_MESSAGE>;
@@ -111,6 +153,14 @@ export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
 /** Returns an answer that is printable and within `MAX_LOG_BYTES`. Its secrets must be masked already. */
 export function fitAnswer(answer: TaskAnswer): TaskAnswer {
   if (answer.kind === 'done') return answer;
+  if (answer.kind === 'inspected') {
+    const fit = (text: string): string => toPrintable(text.slice(0, MAX_REASON_LENGTH));
+    const harms = answer.harms.slice(0, MAX_HARMS);
+    return {
+      kind: 'inspected',
+      harms: harms.map(({ resource, text }) => ({ resource: fit(resource), text: fit(text) })),
+    };
+  }
   if (answer.kind === 'refused')
     return { ...answer, reason: toPrintable(answer.reason.slice(0, MAX_REASON_LENGTH)) };
 
@@ -126,6 +176,12 @@ export function fitAnswer(answer: TaskAnswer): TaskAnswer {
 /** The same element goes from a remote node to its holder, between nodes, and to the client. */
 export function encodeTaskAnswer(answer: TaskAnswer): XmlElement {
   if (answer.kind === 'done') return element('answer', { done: true });
+  if (answer.kind === 'inspected')
+    return element(
+      'answer',
+      { inspected: true },
+      answer.harms.map(harm => element('harm', harm)),
+    );
   if (answer.kind === 'refused') return element('answer', { refusal: answer.refusal, reason: answer.reason });
   return element('answer', { unit: answer.unit, cut: answer.isCut }, answer.lines.map(encodeLine));
 }
@@ -137,6 +193,14 @@ export function decodeTaskAnswer(xml: XmlElement): TaskAnswer {
 
   if (attribute(xml, 'done') === 'true') return { kind: 'done' };
 
+  if (attribute(xml, 'inspected') === 'true') {
+    const harms = childrenNamed(xml, 'harm').map(harm => ({
+      resource: attribute(harm, 'resource') ?? '',
+      text: attribute(harm, 'text') ?? '',
+    }));
+    return { kind: 'inspected', harms };
+  }
+
   const unit = attribute(xml, 'unit');
   const lines = childrenNamed(xml, 'line').map(line => ({
     time: Number(/^\d{1,14}$/.exec(attribute(line, 'time') ?? '')?.[0] ?? 0),
@@ -147,12 +211,16 @@ export function decodeTaskAnswer(xml: XmlElement): TaskAnswer {
 
 export const encodeTaskMessage = (message: TaskMessage): XmlElement =>
   message.kind === 'request'
-    ? element('task_request', {
-        id: message.id,
-        task: message.task,
-        resource: message.resource,
-        node: message.node,
-      })
+    ? element(
+        'task_request',
+        {
+          id: message.id,
+          task: message.task,
+          resource: message.resource,
+          node: message.node,
+        },
+        message.candidates?.map(encodeCandidate),
+      )
     : element('task_answer', { id: message.id }, [encodeTaskAnswer(message.answer)]);
 
 export function decodeTaskMessage(xml: XmlElement): TaskMessage | undefined {
@@ -160,7 +228,12 @@ export function decodeTaskMessage(xml: XmlElement): TaskMessage | undefined {
   if (xml.name === 'task_request') {
     const node = (attribute(xml, 'node') ?? '') as NodeName;
     const task = TASK_KINDS.find(kind => kind === attribute(xml, 'task'));
-    return task && { kind: 'request', id, task, resource: attribute(xml, 'resource') ?? '', node };
+    const candidates = task === 'inspect' && {
+      candidates: childrenNamed(xml, 'candidate').map(decodeCandidate),
+    };
+    return (
+      task && { kind: 'request', id, task, resource: attribute(xml, 'resource') ?? '', node, ...candidates }
+    );
   }
 
   const [answer] = xml.children;

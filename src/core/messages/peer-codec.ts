@@ -1,7 +1,9 @@
 /** Encodes messages between nodes as XML. The codec of each daemon encodes the content. */
+
 import { unreachable } from '../base/assert.ts';
 import { type Failure, failWith } from '../base/failure.ts';
-import { attribute, child, element, type XmlElement } from '../xml/element.ts';
+import { unwrapRecorderMessage } from '../previous-release/recorder-message.ts';
+import { attribute, element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
 import { decodeAttributeMessage, encodeAttributeMessage } from './attributes-codec.ts';
@@ -12,16 +14,6 @@ import { decodeMessage } from './json.ts';
 import { decodeTaskMessage, encodeTaskMessage } from './node-tasks.ts';
 import { PEER_MESSAGE, type PeerMessage } from './peer.ts';
 import { decodeRecorderMessage, encodeRecorderMessage } from './recorder.ts';
-
-/**
- * Releases without a recorder log a warning for each message that they cannot read. They read only the first child, so
- * a message for the recorder follows this one, which has no effect: the acknowledgement of no order.
- */
-const FOR_EARLIER_RELEASES = encodeControllerMessage({
-  kind: 'lrm_ack',
-  transitionKey: 'none',
-  outcome: { kind: 'lost', reason: 'a message for the recorder' },
-});
 
 export function encodePeerMessage(message: PeerMessage): XmlElement {
   switch (message.to) {
@@ -34,10 +26,7 @@ export function encodePeerMessage(message: PeerMessage): XmlElement {
     case 'fencer':
       return element('message', { to: message.to }, [encodeFencerMessage(message.body)]);
     case 'recorder':
-      return element('message', { to: 'controller' }, [
-        FOR_EARLIER_RELEASES,
-        encodeRecorderMessage(message.body),
-      ]);
+      return element('message', { to: message.to }, [encodeRecorderMessage(message.body)]);
     case 'tasks':
       return element('message', { to: message.to }, [encodeTaskMessage(message.body)]);
     default:
@@ -59,10 +48,10 @@ export function parsePeerMessage(payload: string): ParsedMessage {
   return parsed.ok ? decodePeerMessage(parsed.root) : failWith(`line ${parsed.line}: ${parsed.message}`);
 }
 
-export function decodePeerMessage(xml: XmlElement): ParsedMessage {
-  const forRecorder = child(xml, 'recorder');
-  const content = forRecorder ?? xml.children[0];
-  const to = forRecorder === undefined ? (attribute(xml, 'to') ?? '') : 'recorder';
+export function decodePeerMessage(received: XmlElement): ParsedMessage {
+  const xml = unwrapRecorderMessage(received);
+  const [content] = xml.children;
+  const to = attribute(xml, 'to') ?? '';
   const body = content === undefined ? undefined : decodeBody(to, content);
   if (body === undefined) return failWith('it is unknown; a newer release may have sent it');
   const problem = PEER_MESSAGE.check({ to, body });

@@ -19,17 +19,20 @@ export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
   ...(events.length > 0 && { text: formatEventLines(events) }),
 });
 
-/** Reads the events for a client. Releases up to 0.3.0 have hidden fewer secrets when they recorded a change. */
+/** The release that has recorded a change may have hidden fewer secrets. */
+export function hideInEvent(event: ClusterEvent): ClusterEvent {
+  if (event.kind !== 'configuration') return event;
+  const differences = event.differences.map(({ id, before, after }) => ({
+    id,
+    before: hideInText(before),
+    after: hideInText(after),
+  }));
+  return { ...event, differences, summaries: event.summaries.map(summary => hideInText(summary)) };
+}
+
+/** Reads the events for a client. */
 export const decodeEvents = (xml: XmlElement | undefined): readonly ClusterEvent[] =>
-  parseEventLines(xml?.text ?? '').map(event => {
-    if (event.kind !== 'configuration') return event;
-    const differences = event.differences.map(({ id, before, after }) => ({
-      id,
-      before: hideInText(before),
-      after: hideInText(after),
-    }));
-    return { ...event, differences, summaries: event.summaries.map(summary => hideInText(summary)) };
-  });
+  parseEventLines(xml?.text ?? '').map(hideInEvent);
 
 export function encodeRecorderMessage(message: RecorderMessage): XmlElement {
   return message.kind === 'summary'

@@ -82,7 +82,7 @@ const MESSAGES: readonly RemoteMessage[] = [
   { ...reply, daemon: { version: '1.2', uptimeSeconds: 0, startState: 'standby', keepsResults: true } },
   { ...reply, registered: { resource: 'web', agent } },
   { ...reply, recurring: [{ ...operation, timeout: seconds(20) }] },
-  { ...reply, daemon: { version: '1.1', checksUrls: true } },
+  { ...reply, daemon: { version: '1.1', supportsOptions: true } },
   { ...reply, answer: { kind: 'error', text: '127.0.0.1:80 answers with the status 503' } },
   RESULT,
   { ...RESULT, exitReason: 'gone', output: 'a\nb', resultId: 1, isResent: true },

@@ -3,6 +3,7 @@
 import { unreachable } from '../base/assert.ts';
 import { parseUnitTrait } from '../model/known-agents.ts';
 import { ANSWER_KINDS, type UrlAnswer } from '../model/url-check.ts';
+import { REGISTRATION_FLAGS } from '../previous-release/sent-flags.ts';
 import { attribute, child, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -76,11 +77,8 @@ function encodeReply(reply: RemoteReply): XmlElement {
     uptime: daemon?.uptimeSeconds,
     node_start_state: daemon?.startState,
     lrmd_keeps_results: daemon?.keepsResults,
-    lrmd_supports_options: daemon?.supportsOptions,
-    lrmd_verifies_stops: daemon?.verifiesStops,
-    lrmd_checks_urls: daemon?.checksUrls,
-    lrmd_takes_check_settings: daemon?.takesCheckSettings,
-    lrmd_runs_tasks: daemon?.runsTasks,
+    lrmd_runs_tasks: daemon?.supportsOptions,
+    ...(daemon?.supportsOptions && REGISTRATION_FLAGS),
     lrmd_url_outcome: answer?.kind,
     lrmd_url_text: answer?.text,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
@@ -194,11 +192,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       uptimeSeconds: uptime < 0 ? undefined : uptime,
       startState: readOptionalName(root, 'node_start_state'),
       keepsResults: readFlag(root, 'lrmd_keeps_results'),
-      supportsOptions: readFlag(root, 'lrmd_supports_options'),
-      verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
-      checksUrls: readFlag(root, 'lrmd_checks_urls'),
-      takesCheckSettings: readFlag(root, 'lrmd_takes_check_settings'),
-      runsTasks: readFlag(root, 'lrmd_runs_tasks'),
+      supportsOptions: readFlag(root, 'lrmd_runs_tasks'),
     }),
   };
 }

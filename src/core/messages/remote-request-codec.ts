@@ -4,7 +4,7 @@ import { DEFAULT_CHECK_TIMEOUT, MIN_CHECK_TIME_MS, type UrlRequest } from '../mo
 import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
-import { type NodeTask, TASK_KINDS } from './node-tasks.ts';
+import { REMOTE_TASK_KINDS, type RemoteTask } from './node-tasks.ts';
 import type { ChannelOutput, RemoteCommand, RemoteRequest } from './remote.ts';
 import {
   createProxyMessage,
@@ -182,14 +182,14 @@ function readCommand(root: XmlElement): RemoteCommand {
   }
 }
 
-function encodeTask(task: NodeTask): AttributeValues {
+function encodeTask(task: RemoteTask): AttributeValues {
   if (task.kind === 'check') return { lrmd_task: task.kind };
   return { lrmd_task: task.kind, lrmd_rsc_id: task.resource, ...(task.agent && encodeAgent(task.agent)) };
 }
 
-function readTask(data: XmlElement): NodeTask {
+function readTask(data: XmlElement): RemoteTask {
   const kind =
-    TASK_KINDS.find(known => known === attribute(data, 'lrmd_task')) ?? refuse('the task is unknown');
+    REMOTE_TASK_KINDS.find(known => known === attribute(data, 'lrmd_task')) ?? refuse('the task is unknown');
   if (kind === 'check') return { kind };
 
   const resource = readName(data, 'lrmd_rsc_id');
@@ -225,7 +225,6 @@ const encodeUrlRequest = ({ url, address, timeoutMs, waitMs }: UrlRequest) => ({
   lrmd_url_wait: waitMs,
 });
 
-/** A holder of 0.7.0 sends only the URL, and so gets no outcome `overdue`. */
 function readUrlRequest(data: XmlElement): UrlRequest {
   const timeoutMs = Math.max(MIN_CHECK_TIME_MS, readInteger(data, 'lrmd_url_timeout', DEFAULT_CHECK_TIMEOUT));
   return {

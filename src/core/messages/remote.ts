@@ -9,7 +9,7 @@ import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
 import type { XmlElement } from '../xml/element.ts';
-import type { NodeTask, TaskAnswer } from './node-tasks.ts';
+import type { RemoteTask, TaskAnswer } from './node-tasks.ts';
 
 export const REMOTE_PORT = 3121;
 
@@ -96,10 +96,10 @@ export type RemoteCommand =
   | ({ readonly kind: 'cancel' } & RemoteOperation)
   | { readonly kind: 'list-recurring'; readonly resource?: string }
   | { readonly kind: 'poke' }
-  /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. Replies with `overdue` can precede it. */
+  /** Only for a daemon with `supportsOptions`. The reply waits for the outcome, so later requests can overtake it. Replies with `overdue` can precede it. */
   | { readonly kind: 'request-url'; readonly request: UrlRequest }
-  /** Only for a daemon with `runsTasks`. Later requests can overtake the reply. */
-  | { readonly kind: 'run-task'; readonly task: NodeTask }
+  /** Only for a daemon with `supportsOptions`. Later requests can overtake the reply. */
+  | { readonly kind: 'run-task'; readonly task: RemoteTask }
   /** With a value other than 0, the daemon exits unless `sbd` runs. */
   | { readonly kind: 'check'; readonly watchdogTimeout?: string }
   | {
@@ -123,16 +123,11 @@ export interface RemoteDaemon {
   readonly startState?: string;
   /** The results that are not acknowledged follow this reply. */
   readonly keepsResults?: true;
-  /** The daemon acts on the `options` of an action. */
+  /**
+   * The daemon acts on the `options` of an action, and accepts `request-url` and `run-task`. A daemon of ours that is older than the release
+   * before lacks this, like Pacemaker's: the image of a bundle can keep one for years.
+   */
   readonly supportsOptions?: true;
-  /** Also on `verifiesStop`, which 0.3.0 ignores. */
-  readonly verifiesStops?: true;
-  /** The daemon accepts `request-url`. */
-  readonly checksUrls?: true;
-  /** Also its address and its timeout, which 0.7.0 ignores. */
-  readonly takesCheckSettings?: true;
-  /** The daemon accepts `run-task`. */
-  readonly runsTasks?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */

@@ -52,6 +52,7 @@ export function classifyRepetition(request: ClientRequest): Repetition {
     case 'reload':
     case 'check':
       return 'once';
+    case 'inspect':
     case 'log':
     case 'subscribe':
       return 'query';

@@ -5,7 +5,7 @@
 
 import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
-import { isTrue } from './boolean.ts';
+import { isTrue, parseBoolean } from './boolean.ts';
 import { isGateAgent } from './gate-agent.ts';
 import { parseIntervalOrZero } from './interval.ts';
 import { classifyAgent, isServiceAddress } from './known-agents.ts';
@@ -14,9 +14,6 @@ import { readOption, type Settings } from './options/registry.ts';
 import { CHECK_OPTION_NAMES, findCheckMistake } from './url-check.ts';
 
 type Agent = Parameters<typeof classifyAgent>[0];
-
-/** The abilities in the reply of `pacemaker-remoted` to a registration; see `RemoteDaemon`. */
-type DaemonAbility = 'supportsOptions' | 'checksUrls' | 'takesCheckSettings';
 
 interface OptionRow {
   /** The meta attribute. */
@@ -27,10 +24,10 @@ interface OptionRow {
   readonly needsManagement?: true;
   /** The option is off for other agents, to which a group or the defaults can pass it on. */
   readonly appliesTo?: (agent: Agent) => boolean;
+  /** The flag is on for these agents, unless the resource sets or inherits `false`. */
+  readonly isDefaultFor?: (agent: Agent) => boolean;
   /** The option ends the processes that a stop leaves, so it is off for a gate: its timer must outlive the stop. */
   readonly endsProcesses?: true;
-  /** The option is off on a remote node whose daemon lacks this ability. */
-  readonly ability: DaemonAbility;
   /** The XML attribute that carries a flag with each action, if the daemon of a remote node acts on that flag. */
   readonly field?: string;
 }
@@ -49,48 +46,44 @@ const EXECUTOR_OPTIONS = {
     name: 'early-monitor',
     parse: parseFlag,
     needsManagement: true,
-    ability: 'supportsOptions',
     field: 'lrmd_monitors_early',
   },
-  monitorRetries: { name: 'monitor-retries', parse: parseRetries, ability: 'supportsOptions' },
+  monitorRetries: { name: 'monitor-retries', parse: parseRetries },
   killsService: {
     name: 'stop-escalation',
     parse: parseKill,
     endsProcesses: true,
-    ability: 'supportsOptions',
     field: 'lrmd_kills_service',
   },
   verifiesStop: {
     name: 'verify-stop',
     parse: parseFlag,
+    // On a link that is down, the agents report a stop and leave the address. Two hosts would have it when the link returns.
+    isDefaultFor: isServiceAddress,
     endsProcesses: true,
-    ability: 'supportsOptions',
     field: 'lrmd_verifies_stop',
   },
   resetsConnections: {
     name: 'reset-connections',
     parse: parseFlag,
     appliesTo: isServiceAddress,
-    ability: 'supportsOptions',
     field: 'lrmd_resets_connections',
   },
-  /** See `executor/route-trial.ts`, which also needs no ability. */
+  /** See `executor/route-trial.ts`. */
   triesStop: {
     name: 'self-heal',
     parse: parseFlag,
     appliesTo: agent => classifyAgent(agent) === 'route',
-    ability: 'supportsOptions',
   },
-  checkUrl: { name: 'check-url', parse: parseText, ability: 'checksUrls' },
+  checkUrl: { name: 'check-url', parse: parseText },
   restartAfterMs: {
     name: 'check-restart',
     parse: parseMilliseconds,
     needsManagement: true,
-    ability: 'checksUrls',
   },
-  checkTimeoutMs: { name: 'check-timeout', parse: parseMilliseconds, ability: 'takesCheckSettings' },
-  checkAddress: { name: 'check-address', parse: parseText, ability: 'takesCheckSettings' },
-  checkAttribute: { name: 'check-attribute', parse: parseText, ability: 'checksUrls' },
+  checkTimeoutMs: { name: 'check-timeout', parse: parseMilliseconds },
+  checkAddress: { name: 'check-address', parse: parseText },
+  checkAttribute: { name: 'check-attribute', parse: parseText },
 } as const satisfies Readonly<Record<string, OptionRow>>;
 
 type OptionKey = keyof typeof EXECUTOR_OPTIONS;
@@ -130,12 +123,12 @@ export const KILL_TIMEOUT = seconds(10);
 /** The executor needs up to this long to end an agent after its timeout. */
 const AGENT_END_TIME = seconds(4);
 
-function isManaged(meta: Settings): boolean {
+export function isManaged(meta: Settings): boolean {
   const managed = meta.get('is-managed')?.toLowerCase() ?? 'default';
   return (managed === 'default' || isTrue(managed)) && !isTrue(meta.get('maintenance'));
 }
 
-/** Without these facts, only the options are read that each resource can inherit. */
+/** Without these facts, only the options are read that each resource can inherit, and no default of an agent. */
 interface Primitive {
   /** The meta attributes of the primitive and its template. */
   readonly ownMeta?: Settings;
@@ -152,17 +145,21 @@ function readCheckText(name: string, ownMeta: Settings | undefined): string | un
 export function readExecutorOptions(meta: Settings, { ownMeta, agent }: Primitive = {}): ExecutorOptions {
   const hasCheck = readCheckText('check-url', ownMeta) !== undefined;
 
-  return collectOptions(({ name, parse, needsManagement, appliesTo, endsProcesses }) => {
+  return collectOptions(({ name, parse, needsManagement, appliesTo, isDefaultFor, endsProcesses }) => {
     const isCheckOption = CHECK_OPTION_NAMES.includes(name);
     if (isCheckOption && !hasCheck) return undefined;
     if (needsManagement && !isManaged(meta)) return undefined;
     if (appliesTo !== undefined && (agent === undefined || !appliesTo(agent))) return undefined;
     if (endsProcesses && isGateAgent(agent ?? {})) return undefined;
+    if (agent !== undefined && isDefaultFor?.(agent))
+      return (parseBoolean(meta.get(name)) ?? true) || undefined;
 
     const text = isCheckOption ? readCheckText(name, ownMeta) : readOption('resource', name, meta).value;
     return text === undefined ? undefined : parse(text);
   });
 }
+
+export const hasDefaultOption = (agent: Agent): boolean => ROWS.some(([, row]) => row.isDefaultFor?.(agent));
 
 export const isAnyOptionOn = (options: ExecutorOptions): boolean => Object.keys(options).length > 0;
 

@@ -92,3 +92,6 @@ export const WATCHDOG_DEVICE = 'watchdog';
 
 /** A device with this agent restricts fencing by watchdog to its targets. */
 export const WATCHDOG_AGENT = 'fence_watchdog';
+
+/** The client in the fencing history for the failed `on` of a reboot, which no client has requested. */
+export const POWER_ON_CLIENT = 'pacemaker-fenced';

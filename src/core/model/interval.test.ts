@@ -42,6 +42,7 @@ test('a missing or invalid interval can be read as 0', () => {
 
 test('a duration can be negative, an interval cannot', () => {
   assert.equal(parseDuration('-5s'), -5000);
+  assert.equal(parseDuration('9'.repeat(400)), Number.MAX_SAFE_INTEGER);
   assert.equal(parseInterval('-5s'), undefined);
 });
 

@@ -28,7 +28,11 @@ export function parseDuration(text: string): Duration | undefined {
   if (match === null) return undefined;
   const unit = (match[2] ?? '').toLowerCase();
   const scale = unit === '' ? 1000 : UNITS.find(([name]) => unit.startsWith(name))?.[1];
-  return scale === undefined ? undefined : milliseconds(Math.trunc(Number(match[1]) * scale));
+  if (scale === undefined) return undefined;
+
+  // Enough digits give Infinity, which JSON cannot carry.
+  const value = Math.trunc(Number(match[1]) * scale);
+  return milliseconds(Math.max(-Number.MAX_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER)));
 }
 
 /** Parses an interval or timeout: a number with an optional unit, or an ISO 8601 duration. It cannot be negative. */
@@ -54,4 +58,13 @@ export function isMisreadDuration(text: string): boolean {
 
   const unit = /^\s*[+-]?\d+\s*([a-z]*)\s*$/i.exec(text)?.[1];
   return unit === undefined || /^m(?!s|in|$)/i.test(unit);
+}
+
+export const MAX_TIMEOUT = 0x7fff_ffff;
+const DEFAULT_TIMEOUT = 20_000;
+
+/** A missing or invalid timeout is the default one. */
+export function parseOperationTimeout(text: string | undefined): Duration {
+  const value = parseDuration(text ?? '');
+  return milliseconds(value === undefined || value <= 0 ? DEFAULT_TIMEOUT : Math.min(value, MAX_TIMEOUT));
 }

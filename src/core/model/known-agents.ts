@@ -9,10 +9,10 @@ interface Agent {
 }
 
 /**
- * What the executor has seen beyond the exit status. Release 0.6.0 has written further traits, which count as none.
+ * What the executor has seen beyond the exit status. An unknown trait in a stored record counts as none.
  *
  * - `short-lived`: the unit has ended within `SHORT_RUN_MS` of its start.
- * - `plain`: any other inactive unit. A DC of 0.6.0 tries a web server again only with this trait.
+ * - `plain`: any other inactive unit. It tells a unit from an init script, which has no trait.
  * - `run-by-hand`: the host has a copy that the cluster cannot take over.
  */
 const UNIT_TRAITS = ['short-lived', 'plain', 'run-by-hand'] as const;
@@ -68,6 +68,15 @@ export const isServiceAddress = (agent: Agent): boolean =>
 
 /** The class `service` stands for a unit on a host with systemd. */
 export const mayBeUnit = ({ standard }: Agent): boolean => standard === 'systemd' || standard === 'service';
+
+const toServiceName = ({ type }: Agent): string => type.replace(/\.service$/, '');
+
+export const isSameUnit = (left: Agent, right: Agent): boolean =>
+  mayBeUnit(left) && mayBeUnit(right) && toServiceName(left) === toServiceName(right);
+
+/** Its start mounts a file system. */
+export const isFileSystem = (agent: Agent): boolean =>
+  classifyAgent(agent) === 'storage' && /^(?:Filesystem|ZFS|smb-share|.*\.mount)$/.test(agent.type);
 
 /** Its start harms no repair by hand. */
 export const isSafeToRetry = (agent: Agent): boolean => (classifyAgent(agent) ?? 'storage') !== 'storage';

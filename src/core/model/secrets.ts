@@ -3,6 +3,10 @@ import { toValuePattern } from './value-spellings.ts';
 
 export const HIDDEN_VALUE = '******';
 
+/** An account that gets no secrets gets no digests of them either. It cannot find a difference, so it assumes none. */
+export const matchesDigest = (recorded: string, present: string): boolean =>
+  recorded === present || recorded === HIDDEN_VALUE;
+
 /** The value in the CIB of a parameter that `cibsecret` keeps on the nodes. */
 export const SECRET_MARK = 'lrm://';
 
@@ -59,6 +63,44 @@ export const hideEmbedded = (value: string): string => replaceEmbedded(value, ()
 export const hideValue = (name: string, value: string): string =>
   isSecret(name) ? HIDDEN_VALUE : hideEmbedded(value);
 
+/** A key can be any part of a URL: its user, its path or its query. */
+export const hideRecipient = (recipient: string): string =>
+  hideEmbedded(recipient)
+    .replace(/(https?:\/\/)[^\s/:@]+@/i, `$1${HIDDEN_VALUE}@`)
+    .replace(/(:\/\/[^\s/?#]+)[/?#].+/s, `$1/${HIDDEN_VALUE}`);
+
+/** Shorter parts of a URL are words, such as `services`, which an agent can print for other reasons. */
+const MIN_KEY_LENGTH = 10;
+
+/** The text that `hideRecipient` hides after the host, and each part of the URL that can be a key. */
+export function listRecipientSecrets(recipient: string): readonly string[] {
+  const { user = '', rest = '' } =
+    /:\/\/(?:(?<user>[^\s/]+)@)?[^\s/?#]+[/?#]?(?<rest>.*)/s.exec(recipient)?.groups ?? {};
+  return [user, rest, ...rest.split(/[/?#&=]/)].filter(part => part.length >= MIN_KEY_LENGTH);
+}
+
+/** `to URL` stands in the statement of an alert, in the log of its run, and at the begin of a path in the record of `crm apply`. */
+const HAS_RECIPIENTS = /\balert\b|"to /;
+const RECIPIENT = /((?:^|[\s"])to +(?:\{ +)?(?:\\?["'])?)(\w+:\/\/[^\s"\\]*[^\s"'\\:,;])/g;
+
+export const hideRecipientsInText = (text: string, mark = HIDDEN_VALUE): string =>
+  HAS_RECIPIENTS.test(text)
+    ? text.replace(RECIPIENT, (_, before: string, url: string) => {
+        const hidden = hideRecipient(url);
+        return `${before}${hidden === url ? url : hidden.replaceAll(HIDDEN_VALUE, mark)}`;
+      })
+    : text;
+
+/** Whether a value has the mask in the place of a secret. */
+export const isMasked = (value: string): boolean =>
+  value.includes(HIDDEN_VALUE) &&
+  (value === HIDDEN_VALUE || MASKED_URL.test(value) || listSecrets(value).includes(HIDDEN_VALUE));
+
+export const formatMaskRefusal = (place: string): string =>
+  `${place} has ${HIDDEN_VALUE}, which only stands for a hidden secret; enter the real value, which root gets with "cibadmin --query"`;
+
+const MASKED_URL = /:\/\/(?:\*{6}@|[^\s/?#]+\/\*{6}$)/;
+
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 
 /** Hides the secrets in crm syntax and commands, which stay valid. A text whose secrets are hidden stays the same. */
@@ -67,14 +109,18 @@ export function hideInText(text: string, mark = HIDDEN_VALUE): string {
   const named = text.replace(ASSIGNMENT, (whole, name: string, value: string) =>
     isSecret(name) ? `${name}=${hide(value)}` : whole,
   );
-  return replaceEmbedded(named, hide);
+  return hideRecipientsInText(replaceEmbedded(named, hide), mark);
 }
 
 type ParameterEntries = Iterable<readonly [name: string, value: string | undefined]>;
 
 export const listSecretValues = (parameters: ParameterEntries, isSecretName = isSecret): readonly string[] =>
   [...parameters]
-    .flatMap(([name, value = '']) => [...(isSecretName(name) ? [value] : []), ...listSecrets(value)])
+    .flatMap(([name, value = '']) => [
+      ...(isSecretName(name) ? [value] : []),
+      ...(name === 'CRM_alert_recipient' ? listRecipientSecrets(value) : []),
+      ...listSecrets(value),
+    ])
     .filter(value => value.trim() !== '');
 
 export interface MaskerOptions {

@@ -5,7 +5,7 @@ import { isMisreadDuration, parseInterval, parseIntervalOrZero } from './interva
 import { isAddress as isIpAddress, isIpv4, isIpv6 } from './ip-addresses.ts';
 import { findOption } from './options/registry.ts';
 
-/** Without `check-timeout`, and for a holder or a daemon of 0.7.0. */
+/** Without `check-timeout`. */
 export const DEFAULT_CHECK_TIMEOUT = parseIntervalOrZero(findOption('resource', 'check-timeout')?.default);
 /** So many in a row make a service "not serving". */
 export const MAX_BAD_OUTCOMES = 3;

@@ -15,8 +15,6 @@ export interface Effect {
   readonly text: string;
   /** Why the scheduler plans it; empty if it gives no reason. */
   readonly reason: string;
-  /** In the plan of a change: the cause of a stop whose `reason` is only "node availability". */
-  readonly cause?: string;
   /** The service is not available for some time. */
   readonly isInterruption: boolean;
   /** In the plan of a change: the cluster does this without the change, too. */

@@ -106,3 +106,19 @@ test('the usual time includes the vote of a quorum device that notices the loss 
   assert.equal(predictByWatchdog(withDevice(10_000)), 12 + 20 + 0.5);
   assert.equal(predictByWatchdog(withDevice(3000)), 7 + 20 + 0.5);
 });
+
+test('the failover from the first of two nodes includes the wait of the second, unless a device has a delay', () => {
+  const predictOfTwo = (node: string, device: Record<string, string>) => {
+    const status = readStatedCluster({
+      nodes: { n1: 'online', n2: 'online' },
+      options: { 'stonith-enabled': 'true', 'enable-startup-probes': 'false', 'no-quorum-policy': 'ignore' },
+      resources: formatDevice('f', device) + formatPrimitive('web'),
+      history: [`${node} web start 0 500`],
+    });
+    const [failover] = predictFailovers(status, { corosync: { ...corosync, nodeCount: 2, isTwoNode: true } });
+    return failover?.times?.expectedMs;
+  };
+  assert.equal(predictOfTwo('n1', {}), 12_500);
+  assert.equal(predictOfTwo('n2', {}), 7500);
+  assert.equal(predictOfTwo('n1', { pcmk_delay_base: '0' }), 7500);
+});

@@ -7,6 +7,7 @@ import {
   getFencingLimit,
   getVoteDelay,
   type HostTimes,
+  predictTwoNodeDelay,
   readTimeout,
 } from '../health/timing.ts';
 import { listUnfenceableNodes } from '../health/unfenceable-nodes.ts';
@@ -80,14 +81,15 @@ function predictForNode(
     node: Math.max(Number(readOption('node-action-limit')), 0) || 2 * (times.processors ?? 0),
     batch: Number(readOption('batch-limit')),
   };
+  const delayMs = predictTwoNodeDelay(status, node, times);
   // The loss can delete the node's history, which has the durations.
   const expected = listPlannedActions(
     { graph: recovery.graph, status },
-    { ...times.durations, ' stonith': findWatchdogWait(status, node, times) ?? 0 },
+    { ...times.durations, ' stonith': findWatchdogWait(status, node, times) ?? delayMs },
   );
   const slowest = listPlannedActions(recovery, {
     ...listTimeouts(recovery),
-    ' stonith': getFencingLimit(status, node, times),
+    ' stonith': delayMs + getFencingLimit(status, node, times),
   });
   return activeResources.filter(isService).map(service => {
     const resource = getDisplayId(service);

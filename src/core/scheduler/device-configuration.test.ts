@@ -31,12 +31,13 @@ const CASES = {
   },
   'attributes that it shares with a service': {
     device: `<primitive id="f" ${AGENT}><meta_attributes id-ref="off"/></primitive>`,
+    marks: { isDisabled: true },
   },
 };
 
 for (const [
   cause,
-  { device = `<primitive id="f" ${AGENT}/>`, constraints = '', tags = '' },
+  { device = `<primitive id="f" ${AGENT}/>`, constraints = '', tags = '', marks = {} },
 ] of Object.entries(CASES)) {
   test(`the part for the devices keeps one from a node by ${cause}`, () => {
     const { root } = parseXml(`<cib><configuration><nodes><node id="1" uname="a"/></nodes><resources>${device}
@@ -44,7 +45,7 @@ for (const [
       </resources><constraints>${constraints}<rsc_location id="l" rsc="web" node="a" score="1"/></constraints><tags>${tags}</tags></configuration></cib>`);
     const cib = selectDeviceConfiguration(root);
     assert.deepEqual(placeDevices({ cib, now: 0, node: 'a' }), [
-      { id: 'f', agent: 'x', parameters: {}, needsStart: true },
+      { id: 'f', agent: 'x', parameters: {}, needsStart: true, ...marks },
     ]);
     assert.equal(formatXml(cib).includes('"web"'), cause.endsWith('a service'));
   });

@@ -37,6 +37,7 @@ test('a disabled fence device is available to no node, and an unknown node has n
     '<meta_attributes id="m"><nvpair id="t" name="target-role" value="Stopped"/></meta_attributes></primitive>',
   );
   assert.deepEqual(placed(cib(stopped), 'a'), []);
+  assert.equal(placeDevices({ cib: cib(stopped), now: instant(0), node: 'a' })[0]?.isDisabled, true);
   assert.deepEqual(placed(cib(DEVICE), 'c'), []);
 });
 

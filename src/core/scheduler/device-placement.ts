@@ -26,6 +26,8 @@ export interface PlacedDevice {
    * can depend on a transient attribute or on the time. The node may then use it.
    */
   readonly needsStart?: true;
+  /** Its `target-role` is `Stopped`, so no other node uses it either. */
+  readonly isDisabled?: true;
 }
 
 /**
@@ -67,6 +69,7 @@ function addDevices(resource: Resource, node: Node, devices: Map<string, PlacedD
     parameters: Object.fromEntries(getParameters(resource, node)),
     ...(resource.meta.get('provides')?.toLowerCase() === 'unfencing' ? { providesUnfencing: true } : {}),
     ...(needsStart ? { needsStart } : {}),
+    ...(isDisabled(resource) ? { isDisabled: true } : {}),
   });
 }
 

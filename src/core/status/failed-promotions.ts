@@ -1,11 +1,9 @@
 /** Without `self-heal`, a promotion that fails is repeated without a pause, until the `migration-threshold`. */
 
-import { OUTDATED_PEERS } from '../cib/healing-notes.ts';
 import { isSafeToRetry } from '../model/known-agents.ts';
 import { parseScore } from '../model/score.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isLastFailure } from '../operation-history/operation-record.ts';
-import { attribute } from '../xml/element.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 import { isConfined } from './fenced-failures.ts';
 import { getPlaceId, hasOwnSetting, healsItself } from './healing-settings.ts';
@@ -19,12 +17,7 @@ export function isBarredFromPromotion(
   resource: ResourceStatus,
   node: NodeStatus,
 ): boolean {
-  if (
-    !healsItself(resource) ||
-    resource.failureTimeout > 0 ||
-    attribute(status.cib, OUTDATED_PEERS) !== undefined
-  )
-    return false;
+  if (!healsItself(resource) || resource.failureTimeout > 0) return false;
   if (resource.role === 'Promoted' && !resource.flags.failed) return false;
   // The next replica may lack data.
   if (!(resource.agent && isSafeToRetry(resource.agent)) && !hasOwnSetting(status, resource)) return false;

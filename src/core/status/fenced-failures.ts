@@ -22,6 +22,7 @@ import type { Place } from '../cib/note-fields.ts';
 import { classifyAgent } from '../model/known-agents.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
+import { matchesDigest } from '../model/secrets.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isProbe, mayBeActive, type OperationRecord } from '../operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
@@ -45,7 +46,7 @@ export const listFencedFailures = (
     failure =>
       failure.resource === getPlaceId(resource) &&
       healsItself(resource) &&
-      failure.definition === digestDefinition(resource),
+      matchesDigest(failure.definition, digestDefinition(resource)),
   );
 
 const MAX_FENCINGS = 2;

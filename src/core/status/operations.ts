@@ -1,5 +1,5 @@
 import { equalsIgnoringCase } from '../base/text.ts';
-import { parseDuration, parseIntervalOrZero } from '../model/interval.ts';
+import { MAX_TIMEOUT, parseDuration, parseIntervalOrZero, parseOperationTimeout } from '../model/interval.ts';
 import { parseDate } from '../model/iso8601.ts';
 import type { Role } from '../model/role.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
@@ -120,18 +120,10 @@ export function readOperationMeta(
     const timeout = parameters().get('pcmk_monitor_timeout');
     if (timeout !== undefined) meta.set('timeout', timeout);
   }
-  meta.set('timeout', String(parseTimeout(meta.get('timeout'))));
+  meta.set('timeout', String(parseOperationTimeout(meta.get('timeout'))));
   correctOnFail(context, resource, { name, config }, meta);
   setStartDelay(context, meta, interval);
   return meta;
-}
-
-const MAX_TIMEOUT = 0x7fff_ffff;
-const DEFAULT_TIMEOUT = 20_000;
-
-function parseTimeout(text: string | undefined): number {
-  const value = parseDuration(text ?? '');
-  return value === undefined || value <= 0 ? DEFAULT_TIMEOUT : Math.min(value, MAX_TIMEOUT);
 }
 
 function findMostFrequentMonitor(resource: OperatedResource): ConfiguredOperation | undefined {

@@ -11,19 +11,13 @@ export const isVoting = ({ online, unclean, nodeState }: NodeStatus): boolean =>
 
 export const lacksDeviceVote = ({ attributes }: NodeStatus): boolean => attributes.has(MISSING_VOTE);
 
-/** A node with 0.4.0 reports a missing vote of the device, but no rules. */
+/** The attribute is absent for the usual rules, and in a file of Pacemaker. */
 export function readQuorumRules(nodes: readonly NodeStatus[]): QuorumRules {
   const online = nodes.filter(node => node.online);
   const [rules] = online.flatMap(
     ({ attributes }) => parseQuorumRules(attributes.get(QUORUM_RULES) ?? '') ?? [],
   );
-  return (
-    rules ??
-    createUsualRules(
-      nodes.map(({ id }) => id),
-      Number(online.some(lacksDeviceVote)),
-    )
-  );
+  return rules ?? createUsualRules(nodes.map(({ id }) => id));
 }
 
 /** The absent nodes of a partition that has enough votes and still no quorum. Only `wait_for_all` has that effect. */

@@ -105,10 +105,14 @@ test('a loaded text causes only warnings, and the options control the checks', a
 
 test('default-timeouts raises the timeouts that cause warnings, and keeps longer ones', async context => {
   const { run, takeErrors, takeOutput } = await openShell(context);
-  assert.ok(await run('primitive a Server port=1 op monitor interval=5s timeout=5s op stop timeout=2min'));
+  assert.ok(
+    await run(
+      'primitive a Server port=1 op monitor interval=5s timeout=5s op stop timeout=2min op start timeout=20s',
+    ),
+  );
   assert.match(
     takeErrors(),
-    /start is 20s, but the agent advises 60s; that of monitor is 5s, but the agent advises 30s.*\n$/,
+    /monitor is 5s, but the agent advises 30s; that of start is 20s, but the agent advises 60s.*\n$/,
   );
   assert.ok((await run('default-timeouts a')) && (await run('verify')) && (await run('show a')));
   assert.equal(takeErrors(), '');
@@ -117,7 +121,7 @@ test('default-timeouts raises the timeouts that cause warnings, and keeps longer
 
 test('a measured timeout takes the place of the advice of the agent', async context => {
   const { run, takeErrors, session } = await openShell(context);
-  assert.ok((await run('primitive a Server port=1')) && (await run('primitive b Server port=2')));
+  for (const id of ['a', 'b']) assert.ok(await run(`primitive ${id} Server port=1 op start timeout=20s`));
   takeErrors();
   await verifyDraft(session, { measuredIds: ['a'] });
   assert.deepEqual(takeErrors().match(/\w+: the timeout/g), ['b: the timeout']);

@@ -21,11 +21,12 @@ import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { findRemoteHosts, printFindings } from '../hosts/node-hosts.ts';
 import type { Session } from '../session/session.ts';
 
-/** Prints warnings, and returns the agents whose probe would fail. A cluster needs no ssh, so a silent host gets neither. */
+/** Prints the warnings that are not among the `harms`, and returns the agents whose probe would fail. A cluster needs no ssh, so a silent host gets neither. */
 export async function checkChangedServices(
   session: Session,
   cib: XmlElement,
   all: readonly ChangedPrimitive[],
+  harms: readonly Risk[],
 ): Promise<readonly Risk[]> {
   const changes = all.filter(
     ({ primitive, old }) =>
@@ -44,7 +45,7 @@ export async function checkChangedServices(
     }),
   );
   return [...Map.groupBy(trials.flat(), ({ service }) => service.id)].flatMap(([id, same]) =>
-    judgeTrials(session, id, same),
+    judgeTrials(session, id, same, harms),
   );
 }
 
@@ -76,8 +77,13 @@ async function tryOnHost(
 
 type Trial = Awaited<ReturnType<typeof tryOnHost>>[number];
 
-function judgeTrials(session: Session, id: string, trials: readonly Trial[]): readonly Risk[] {
-  const toChecked = ({ node, facts }: Trial) => ({ name: node.name, facts, check: { time: 0, keyId: '' } });
+function judgeTrials(
+  session: Session,
+  id: string,
+  trials: readonly Trial[],
+  harms: readonly Risk[],
+): readonly Risk[] {
+  const toChecked = ({ node, facts }: Trial) => ({ name: node.name, facts, check: { time: 0 } });
   const model = trials.find(({ facts }) => facts.length > 0);
   const worksElsewhere = trials.some(({ outcome }) => outcome === PASSED);
   const risks: Risk[] = [];
@@ -97,6 +103,9 @@ function judgeTrials(session: Session, id: string, trials: readonly Trial[]): re
     } else if (reason !== undefined && service.mayRunHere) findings.push(describeObstacle(id, reason));
     return findings.map(finding => ({ ...finding, node, resource: id }));
   });
-  printFindings(session, lines);
+  printFindings(
+    session,
+    lines.filter(({ text }) => !harms.some(({ message }) => message.endsWith(text))),
+  );
   return risks;
 }

@@ -16,7 +16,7 @@ import {
 import { listPrimitives, type Primitive } from '../../planning/agents/primitives.ts';
 import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/shared/installed-agents.ts';
 import type { Session } from '../session/session.ts';
-import { listAgentNames, readMetadata, SHARED_NAMES } from './installed.ts';
+import { listAgentNames, readDraftMetadata, SHARED_NAMES } from './installed.ts';
 
 /** Checks all primitives and prints the findings. Returns whether there are no errors. `measuredIds` have had better advice on timeouts. */
 export const checkAllAgents = async (
@@ -137,7 +137,7 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
     const isKnown = service.includes('.') || listAgentTypes(session.environment, 'service').includes(service);
     return () => (isKnown ? [] : [createWarning(`this host has no unit file for ${name}`)]);
   }
-  const reading = await readMetadata(session, agent);
+  const reading = await readDraftMetadata(session, agent);
   if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.message}`)];
   return primitive => findMetadataProblems(primitive, reading.root);
 }

@@ -1,8 +1,9 @@
 /** Names and metadata of the agents on this host, as the shell needs them. */
+import type { Draft } from '../../core/crm-language/draft.ts';
 import { type ProviderLookup, USUAL_PROVIDER } from '../../core/crm-language/providers.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import type { MetadataReading } from '../../core/daemons/executor/mistakes.ts';
-import { listMetadata } from '../../planning/agents/metadata-checks.ts';
+import { formatAgent, listMetadata } from '../../planning/agents/metadata-checks.ts';
 import { getName } from '../../planning/agents/primitives.ts';
 import {
   examineMetadata,
@@ -72,6 +73,19 @@ export function parseAgent(session: Session, text: string): AgentReference {
 
 export const readMetadata = ({ environment }: Session, agent: AgentReference): Promise<MetadataReading> =>
   examineMetadata(agent, environment);
+
+const readingsByDraft = new WeakMap<Draft, Map<string, Promise<MetadataReading>>>();
+
+/** So that a script runs each agent only once. The next draft reads the metadata again. */
+export function readDraftMetadata(session: Session, agent: AgentReference): Promise<MetadataReading> {
+  const { draft } = session;
+  if (draft === undefined) return readMetadata(session, agent);
+
+  const readings = readingsByDraft.get(draft) ?? new Map<string, Promise<MetadataReading>>();
+  const reading = readings.get(formatAgent(agent)) ?? readMetadata(session, agent);
+  readingsByDraft.set(draft, readings.set(formatAgent(agent), reading));
+  return reading;
+}
 
 /** Lists the parameters of an agent, for completion. */
 export async function listParameterNames(session: Session, agentText: string): Promise<readonly string[]> {

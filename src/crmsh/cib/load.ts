@@ -13,6 +13,7 @@ import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 import { COMMENT, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { checkTextSize } from '../../planning/apply/file-size.ts';
+import { keepAccess } from '../../planning/risks/access.ts';
 import { keepAgentNotes } from '../../planning/risks/keep-notes.ts';
 import { type InputText, readInputFile, readInputStream } from '../../system/input-file.ts';
 import { readUrl } from '../../system/read-url.ts';
@@ -39,7 +40,8 @@ export const LOAD_COMMANDS: Readonly<Record<string, Command>> = {
     help: `replace  replace the whole configuration except the nodes
 update   add new objects, replace objects with the same id, keep all others
 push     like replace, but keep properties and defaults that the text does not set
-If the text has an error, nothing is loaded. The present notes of agents stay, such as the name of the last primary.`,
+If the text has an error, nothing is loaded. The present notes of agents stay, such as the name of the last primary.
+So do the API tokens and the role haclient-limit.`,
     run: (session, { words }) => loadSource(session, words.slice(1)),
     complete: (_, words) =>
       words.length === 1 ? ['xml', ...LOAD_METHODS] : words.at(-1) === 'xml' ? LOAD_METHODS : [],
@@ -85,9 +87,13 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   const deletesAll = text.trim() === '' && (method === 'replace' || method === 'push');
   if (deletesAll && !(await session.confirm(`${name} is empty. Delete all objects`)))
     return session.error(`${name} is empty; "configure erase" deletes the configuration`);
+  const before = draft.cib;
   const problems = await loadText(session, draft, { text, isXml, method: method ?? 'update' });
   if (problems.length === 0) {
-    const { cib, kept } = keepAgentNotes(draft.original, draft.cib);
+    const access = keepAccess(before, draft.cib);
+    for (const warning of access.warnings) session.warn(warning);
+
+    const { cib, kept } = keepAgentNotes(draft.original, access.cib);
     draft.cib = cib;
     if (kept.length > 0)
       session.warn(
@@ -134,6 +140,20 @@ export async function loadStatements(
 ): Promise<readonly SyntaxProblem[] | undefined> {
   const draft = await openDraft(session);
   return draft && loadText(session, draft, { text, isXml: false, method });
+}
+
+/** Like `loadStatements`. A unit of the recipe also gets the time that it needs on these hosts. */
+export async function loadRecipe(
+  session: Session,
+  text: string,
+  method: LoadMethod = 'create',
+): Promise<readonly SyntaxProblem[] | undefined> {
+  const problems = await loadStatements(session, text, method);
+  if (problems?.length !== 0) return problems;
+
+  const { completeLoadedPrimitives } = await import('../agents/new-primitives.ts');
+  await completeLoadedPrimitives(session, 'recipe');
+  return problems;
 }
 
 const SECTIONS_WITH_OBJECTS = ['crm_config', 'nodes', 'resources', 'constraints', 'tags', 'acls', 'alerts'];

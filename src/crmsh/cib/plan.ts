@@ -17,7 +17,7 @@ import { hostTime } from '../../system/clock.ts';
 import { listRejections } from '../agents/before-write.ts';
 import { type RunCommand, runOnCopy } from '../session/copy.ts';
 import type { Session } from '../session/session.ts';
-import { printWarnings, warnOfRisks } from './side-effects.ts';
+import { passesRefusals, printWarnings, warnOfRisks } from './side-effects.ts';
 import { sendChange } from './stop-before-delete.ts';
 import { waitIfRequested } from './tool.ts';
 
@@ -41,8 +41,10 @@ export async function planCommand(
   for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
   if (plan.problems.length > 0) return false;
   const rejections = await listRejections(session, { before: cib, after: changed });
+  const risks = [...rejections, ...plan.risks];
+  if (!passesRefusals(session, risks)) return false;
   await printWarnings(session, { before: cib, after: changed });
-  warnOfRisks(session, [...rejections, ...plan.risks], { isFromText });
+  warnOfRisks(session, risks, { isFromText });
   const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
   if (token !== plan.token) {
     printPlan(session, plan);

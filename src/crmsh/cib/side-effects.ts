@@ -1,9 +1,10 @@
-/** Warns of the risks of a change before the shell sends it, and asks on a terminal. */
+/** Refuses a harmful change before the shell sends it, warns of its other risks, and asks on a terminal. */
 
 import { formatList } from '../../core/base/text.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import type { Plan } from '../../planning/plan.ts';
+import { listRefusals, type Risk } from '../../planning/risks/risk.ts';
 import type { Step } from '../../planning/steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { RunCommand } from '../session/copy.ts';
@@ -42,29 +43,49 @@ export async function printWarnings(session: Session, { before, after }: Change)
     session.warn(`${object}: ${message}`);
 }
 
-/** Returns whether the change may be sent. Only a terminal gets a question: a script keeps its exit status. */
+/** Prints the refusals among the risks. Returns whether there is none, or the user has forced the change. */
+export function passesRefusals(session: Session, risks: readonly Risk[], { isForced = false } = {}): boolean {
+  const refusals = listRefusals(risks);
+  if (refusals.length === 0 || isForced || session.options.force) return true;
+
+  for (const { message } of refusals) session.error(message);
+  return session.error('nothing was changed; "crm --force" overrides a refusal');
+}
+
+async function findRisks(session: Session, change: Change): Promise<Pick<Plan, 'risks' | 'interruptions'>> {
+  const { before, after, steps = [] } = change;
+  const isSame = (name: 'resources' | 'op_defaults' | 'alerts') =>
+    sectionOf(before, name) === sectionOf(after, name);
+  const rejections =
+    isSame('resources') && isSame('op_defaults') && isSame('alerts')
+      ? []
+      : await (await import('../agents/before-write.ts')).listRejections(session, change);
+  if (isExempt(session)) return { risks: rejections, interruptions: [] };
+
+  const { findSideEffects } = await import('../../planning/side-effects.ts');
+  const { risks, interruptions } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
+  return { risks: [...rejections, ...risks], interruptions };
+}
+
+/** Returns whether the change may be sent. A refusal is the same everywhere. For another risk, only a terminal gets a question. */
 export async function confirmChange(session: Session, change: Change, isForced = false): Promise<boolean> {
-  const isSame = (name: 'resources' | 'alerts') =>
-    sectionOf(change.before, name) === sectionOf(change.after, name);
-  const isRejected =
-    !(isSame('resources') && isSame('alerts')) &&
-    warnOfRisks(session, await (await import('../agents/before-write.ts')).listRejections(session, change));
-  const isRisky = (!isExempt(session) && (await warnOfSideEffects(session, change))) || isRejected;
+  const { risks, interruptions } = await findRisks(session, change);
+  if (!passesRefusals(session, risks, { isForced })) return false;
+
+  if (!isExempt(session)) await printWarnings(session, change);
+  const hasWarned = warnOfRisks(session, risks, { isFromText: change.isFromText ?? false });
+  const isRisky = warnOfInterruptions(session, interruptions) || hasWarned;
   if (!isRisky || isForced || !session.io.isTerminal || session.promptUser === undefined) return true;
+
+  const isRejected = risks.some(({ kind }) => kind === 'rejection');
   return (
     (await session.confirm(isRejected ? 'Change the parameters anyway' : 'Continue')) ||
     session.error('nothing was changed')
   );
 }
 
-async function warnOfSideEffects(
-  session: Session,
-  { before, after, steps = [], isFromText = false }: Change,
-): Promise<boolean> {
-  const { findSideEffects } = await import('../../planning/side-effects.ts');
-  const { risks, interruptions } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
-  await printWarnings(session, { before, after });
-  const hasWarned = warnOfRisks(session, risks, { isFromText });
+/** Returns whether it has printed a warning. */
+function warnOfInterruptions(session: Session, interruptions: Plan['interruptions']): boolean {
   const { stopped, returning } = Object.groupBy(interruptions, ({ durationMs }) =>
     durationMs === null ? 'stopped' : 'returning',
   );
@@ -72,7 +93,7 @@ async function warnOfSideEffects(
     list === undefined ? [] : `${verb} ${formatList(list.map(({ resource }) => resource))}`,
   );
   if (effects.length > 0) session.warn(`this ${effects.join(', and ')}`);
-  return hasWarned || effects.length > 0;
+  return effects.length > 0;
 }
 
 /** First runs a command that changes the cluster with a tool on a copy of the CIB. Returns whether it may go on. */

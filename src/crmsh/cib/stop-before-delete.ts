@@ -5,6 +5,7 @@ import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
+import { listNewPings } from '../../planning/new-pings.ts';
 import type { Session } from '../session/session.ts';
 
 const describeRefusal = ({ refusal, message }: ChangeRefusal): string =>
@@ -13,7 +14,7 @@ const describeRefusal = ({ refusal, message }: ChangeRefusal): string =>
     refusal === 'old-data' ? '; another client was faster, so repeat the command' : '',
   );
 
-/** Sends the write of a change, after the stop of the active resources that it deletes. Prints errors. */
+/** Sends the write of a change, after the stop of the active resources that it deletes, and the first values of its pings. Prints errors. */
 export async function sendChange(
   session: Session,
   { original: before, cib: after }: Pick<Draft, 'original' | 'cib'>,
@@ -26,10 +27,12 @@ export async function sendChange(
   if (session.usesCibFile || sectionOf(before, 'resources') === sectionOf(after, 'resources'))
     return sendAtOnce();
   const { listDeletedResources, planStops } = await import('../../planning/deletion-stops.ts');
-  if (write.kind !== 'cib' || listDeletedResources({ before, after }).length === 0) return sendAtOnce();
-  const [{ withClient }, { writeAfterStops }] = await Promise.all([
+  const addsPing = listNewPings(sectionOf(before, 'resources'), sectionOf(after, 'resources')).length > 0;
+  const needsSteps = addsPing || listDeletedResources({ before, after }).length > 0;
+  if (write.kind !== 'cib' || !needsSteps) return sendAtOnce();
+  const [{ withClient }, { writeChange }] = await Promise.all([
     import('./client.ts'),
-    import('../../client/stop-before-deletion.ts'),
+    import('../../client/write-change.ts'),
   ]);
   const input =
     write.operation === 'patch' ? write.input : createPatchset(before, after, { withoutVersions: true });
@@ -38,10 +41,8 @@ export async function sendChange(
     const present = await client.readInput();
     const changed = input && applyPatchset(present.cib, input);
     const stops = changed === undefined || 'refusal' in changed ? undefined : planStops(present, changed);
-    if (input === undefined || stops === undefined) return sendAtOnce();
+    if (input === undefined || (stops === undefined && !addsPing)) return sendAtOnce();
     const patch = { kind: 'cib', operation: 'patch', input, ...(write.force && { force: true }) } as const;
-    return report(
-      await writeAfterStops({ ...client, report: text => session.info(text.trim()) }, patch, stops),
-    );
+    return report(await writeChange({ ...client, report: text => session.info(text.trim()) }, patch, stops));
   });
 }

@@ -16,8 +16,10 @@ import {
   qualifyOutageBegin,
 } from '../../core/health/summary.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
+import { readStalledNode } from '../../core/messages/stalled-node.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import { formatAgentWords } from '../../core/model/operation-status-text.ts';
+import { describeStall, STALL_ADVICE } from '../../core/model/stalled-messages.ts';
 import { adviseOnQuorumWait } from '../../core/report/explanation/quorum-text.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -41,6 +43,11 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const history = status && (await session.request({ kind: 'fencer', operation: 'history' }));
   const fencing = readFencingHistory(history?.ok ? history.output : undefined);
   if (status !== undefined) await reportOutage(session, createOverview(status, fencing));
+
+  // The checks of the nodes write their results to the CIB, and would hang.
+  const stalledNode = status && (await queryStalledNode(session));
+  if (stalledNode !== undefined) return session.error(`${describeStall(stalledNode)}. ${STALL_ADVICE}`);
+
   const { areHostsHealthy, corosync, pauses } = await examineHosts(session, status);
   if (status === undefined) return false;
   // The forecasts use the new results of the nodes.
@@ -54,6 +61,11 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const ok = areHostsHealthy && isStatusHealthy && isValid;
   if (ok) session.writeLine('no errors found');
   return ok;
+}
+
+async function queryStalledNode(session: Session): Promise<string | undefined> {
+  const reply = await session.request({ kind: 'controller', operation: 'who-am-i' });
+  return readStalledNode(reply.ok ? reply.output : undefined);
 }
 
 async function examineHosts(session: Session, status: ClusterStatus | undefined) {

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import type { Section } from '../../core/corosync/document.ts';
+import { findSlowLinks } from '../../core/corosync/pings.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { DRILL_KINDS, findPassedDrill } from '../../core/events/drills.ts';
 import { listDurations } from '../../core/events/durations.ts';
@@ -35,6 +36,7 @@ export async function reportTiming(
   // The problems of the status have these already.
   const unsafe = listUnsafeTimes(status).map(({ message }) => message);
   for (const warning of checkTiming(status, times)) if (!unsafe.includes(warning)) session.warn(warning);
+  for (const warning of corosync === undefined ? [] : findSlowLinks(corosync)) session.warn(warning);
   const reply = await session.request({ kind: 'events', operation: 'query' });
   const events = reply.ok ? decodeEvents(reply.output) : [];
   const timeouts = recommendTimeouts(status, events);

@@ -103,6 +103,7 @@ sync_timeout of the quorum device    5 s      30 s
 watchdog timeout of sbd              10 s     15 s; 35 s with a quorum device and without disks
 
 With "fast", a host that pauses for 4 s, as a virtual machine can, may be expelled and reset.
+If the quorum device has heuristics, they need a timeout and a sync_timeout of their own that fit the new times.
 The cluster restarts on all nodes. Meanwhile it is in maintenance mode, and its services continue.
 
 -y, --yes   begin without a confirmation`,

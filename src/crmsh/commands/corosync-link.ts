@@ -15,6 +15,7 @@ import {
   readLinkOptions,
   removeLink,
 } from '../../core/corosync/links.ts';
+import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { normalizeAddress } from '../../observation/addresses.ts';
@@ -212,7 +213,7 @@ function planAddition(cluster: Cluster, words: readonly string[]): Outcome {
   const missing = hosts.filter((_, i) => !change.addresses.has(i)).map(({ name }) => name);
   if (missing.length > 0)
     return failWith(`a new link needs an address of each node, also of: ${missing.join(', ')}`);
-  const changed = changeLink(document, link, change);
+  const changed = adjustPings(changeLink(document, link, change), { before: document });
   const problem = findLinkProblem(changed, link);
   return problem ? failWith(problem) : { document: changed, result: `Link ${link} was added.` };
 }

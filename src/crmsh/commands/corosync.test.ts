@@ -104,11 +104,9 @@ test('add-node deletes a consensus that is too short for three nodes', async () 
 });
 
 test('push copies the file to the other nodes, and reports those that fail', async () => {
-  const { crm, hosts, read, takeErrors } = createBench((_, { operation }) => (operation ? undefined : ''));
+  const { crm, read, takeErrors } = createBench();
   assert.ok(await crm('push'), takeErrors());
   assert.equal(read('10.0.0.1'), TEXT, 'the name node1 cannot be resolved here, so its address is used');
-  assert.ok(await crm('reload'));
-  assert.equal(hosts.commands.at(-1), 'node2: corosync-cfgtool -R');
   assert.ok(!(await crm('push', 'node9')));
   assert.match(takeErrors(), /no node "node9"/);
 });

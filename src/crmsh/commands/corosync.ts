@@ -1,3 +1,4 @@
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import {
   addNode,
@@ -16,6 +17,7 @@ import {
   formatDocument,
   type Section,
 } from '../../core/corosync/document.ts';
+import { adjustPings } from '../../core/corosync/pings.ts';
 import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
@@ -136,7 +138,9 @@ An empty VALUE removes the setting.`,
       summary: 'make Corosync on all nodes read its configuration again',
       hasPlan: false,
       disturbsProcedures: false,
-      run: session => printCommand(session, 'corosync-cfgtool -R'),
+      help: `It refuses if the members have different keys, or if the file changes the times of the quorum device.
+Such times need a restart: "crm cluster timing", or "crm cluster restart --all".`,
+      run: reloadConfiguration,
     },
     edit: {
       usage: '',
@@ -175,6 +179,12 @@ async function printCommand(
   return result.status === 0 || session.error(describeFailure({ ...result, output: '' }));
 }
 
+async function reloadConfiguration(session: Session): Promise<boolean> {
+  const { findReloadObstacle } = await import('../hosts/reload-obstacles.ts');
+  const obstacle = session.options.force ? undefined : await findReloadObstacle(session);
+  return obstacle === undefined ? printCommand(session, 'corosync-cfgtool -R') : session.error(obstacle);
+}
+
 async function printStatus(session: Session, topic: string): Promise<boolean> {
   if (topic === 'qnetd') return (await import('../setup/quorum-device.ts')).printQuorumServer(session);
   const script = lookUp(STATUS_COMMANDS, topic);
@@ -210,7 +220,7 @@ async function changeValue(session: Session, words: readonly string[]): Promise<
   const changed = changeSections(base, sectionPath, (section, index) =>
     index === selected ? changeSetting(section, key, value === '' ? undefined : value) : section,
   );
-  return saveConfiguration(session, changed);
+  return saveConfiguration(session, adjustPings(changed, { before: document }));
 }
 
 /** Writes corosync.conf of this host if Corosync accepts it. */
@@ -248,7 +258,8 @@ async function addNodeEntry(session: Session, words: readonly string[]): Promise
     name,
     addresses: new Map(linkNumbers.map((link, index) => [link, addresses[index] ?? ''])),
   };
-  return saveConfiguration(session, deleteShortConsensus(addNode(document, node)));
+  const extended = adjustPings(addNode(document, node), { before: document });
+  return saveConfiguration(session, deleteShortConsensus(extended));
 }
 
 async function removeNodeEntry(session: Session, words: readonly string[]): Promise<boolean> {
@@ -258,7 +269,7 @@ async function removeNodeEntry(session: Session, words: readonly string[]): Prom
   if (document === undefined) return false;
   const position = readNodes(document).findIndex(node => isNodeCalled(node, word));
   if (position < 0) return session.error(`corosync.conf has no node ${word}`);
-  return saveConfiguration(session, removeNode(document, position));
+  return saveConfiguration(session, adjustPings(removeNode(document, position), { before: document }));
 }
 
 async function pushConfiguration(session: Session, names: readonly string[]): Promise<boolean> {
@@ -285,6 +296,16 @@ async function pullConfiguration(session: Session, words: readonly string[]): Pr
 async function editConfiguration(session: Session): Promise<boolean> {
   const editor = getEditor(session);
   const path = quoteForShell(getCorosyncPath(session));
+  // A file that is missing or broken can still be edited.
+  const before = await readCorosyncConfiguration(session);
   const isEdited = await printCommand(session, `${editor} ${path}`, { usesTerminal: true });
-  return isEdited && (await printCommand(session, `corosync -t -c ${path}`));
+  if (!isEdited || !(await printCommand(session, `corosync -t -c ${path}`))) return false;
+
+  const edited = await readCorosyncConfiguration(session);
+  if (isExpectedFailure(before) || isExpectedFailure(edited)) return true;
+  const adjusted = adjustPings(edited, { before });
+  if (formatDocument(adjusted) === formatDocument(edited)) return true;
+
+  session.info('the pings of the links were adapted to this change');
+  return saveConfiguration(session, adjusted);
 }

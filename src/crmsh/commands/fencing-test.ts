@@ -70,7 +70,7 @@ function isOnline(status: ClusterStatus | undefined, name: string): boolean {
   return node?.online === true && !node.unclean;
 }
 
-/** A host with an older release has no such query, so the first host with an answer counts. */
+/** A host with Pacemaker has no such query, so the first host with an answer counts. */
 async function queryPower(
   session: Session,
   node: string,

@@ -6,8 +6,10 @@ import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
+import { judgeConfirmation } from '../../planning/risks/confirmations.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes } from '../cib/list-ids.ts';
+import { passesRefusals } from '../cib/side-effects.ts';
 import { runTool, waitIfRequested } from '../cib/tool.ts';
 import type { Command, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
@@ -156,6 +158,8 @@ export const NODE_LEVEL: Level = {
       run: async (session, { words }) => {
         const node = words.slice(1).find(word => !word.startsWith('-'));
         if (node === undefined) return session.error('usage: clearstate NODE');
+        const cib = await session.queryCib();
+        if (cib === undefined || !passesRefusals(session, [judgeConfirmation(cib, node)])) return false;
         if (!(await session.confirm(`Data can be lost if ${node} is still running. Is it down`))) {
           return session.error(`node ${node} was not confirmed as down; "crm -F" skips the confirmation`);
         }

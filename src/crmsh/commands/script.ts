@@ -1,29 +1,23 @@
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
+import { listChecks, listInherent } from '../../core/crm-language/recipes/conditions.ts';
 import {
   describeNeed,
   type TargetCluster,
   type Template,
 } from '../../core/crm-language/recipes/definition.ts';
-import { RESTORE, SETUP, TAKEOVER } from '../../core/crm-language/recipes/postgresql.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
-import { readValues } from '../../core/crm-language/recipes/values.ts';
+import { parseValues, readValues } from '../../core/crm-language/recipes/values.ts';
 import { hostTime } from '../../system/clock.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
-import { loadStatements } from '../cib/load.ts';
+import { loadRecipe } from '../cib/load.ts';
 import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
+import { getDefaultId, HOST_SCRIPTS, isHostScript, runHostScript } from './host-scripts.ts';
 
 const RUN_USAGE = 'SCRIPT [PARAMETER=VALUE …]';
 
-const DATABASE_SCRIPTS = {
-  postgresql: SETUP,
-  'postgresql-takeover': TAKEOVER,
-  'postgresql-restore': RESTORE,
-};
-export const SCRIPTS: Readonly<Record<string, Template>> = { ...TEMPLATES, ...DATABASE_SCRIPTS };
-
-const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);
+export const SCRIPTS: Readonly<Record<string, Template>> = { ...TEMPLATES, ...HOST_SCRIPTS };
 
 interface Call {
   readonly name: string;
@@ -36,7 +30,8 @@ function parseCall([name = '', ...words]: readonly string[]): Call | Failure {
   if (template === undefined)
     return failWith(`unknown script "${name}"; valid: ${Object.keys(SCRIPTS).join(', ')}`);
   if (!words.every(word => /^[\w-]+=/.test(word))) return failWith(`usage: ${RUN_USAGE}`);
-  return { name, template, values: Object.fromEntries(words.map(word => word.split(/=(.*)/s))) };
+  const values = parseValues(name, words);
+  return isExpectedFailure(values) ? values : { name, template, values };
 }
 
 /** Fills the template with the values on the command line. */
@@ -73,9 +68,8 @@ async function runOnHosts(session: Session, words: readonly string[]): Promise<b
   const values = call && session.accept(readValues(call.name, call.template.parameters, call.values));
   if (call === undefined || values === undefined) return false;
 
-  reportConditions(session, call.template.conditions);
-  const { runDatabaseScript } = await import('../postgresql/run-script.ts');
-  return runDatabaseScript(session, call.name, Object.fromEntries(values), {
+  reportConditions(session, listInherent(call.template.conditions));
+  return runHostScript(session, call.name, Object.fromEntries(values), {
     isPlan: words.includes('--plan'),
   });
 }
@@ -97,15 +91,16 @@ function showScript(session: Session, name = ''): boolean {
   const template = lookUp(SCRIPTS, name);
   if (template === undefined) return session.error(`unknown script "${name}"; "script list" lists all`);
   session.writeLine(`${name}: ${template.summary}\n\nParameters:`);
-  session.writeLine(
-    `  ${'id'.padEnd(14)} id of the resource (default: ${isDatabaseScript(name) ? 'postgresql' : name})`,
-  );
+  session.writeLine(`  ${'id'.padEnd(14)} id of the resource (default: ${getDefaultId(name)})`);
   for (const [key, parameter] of Object.entries(template.parameters))
     session.writeLine(`  ${key.padEnd(14)} ${parameter.help} (${describeNeed(parameter)})`);
 
-  const { conditions = [] } = template;
-  if (conditions.length > 0) session.writeLine('\nConditions:');
-  for (const condition of conditions) session.writeLine(`  - ${condition}`);
+  const sections = {
+    'It is refused if': listChecks(template.conditions),
+    Conditions: listInherent(template.conditions),
+  };
+  for (const [title, lines] of Object.entries(sections))
+    if (lines.length > 0) session.writeLine([`\n${title}:`, ...lines].join('\n  - '));
   return true;
 }
 
@@ -141,7 +136,7 @@ export const SCRIPT_LEVEL: Level = {
       hasPlan: true,
       disturbsProcedures: false,
       run: async (session, { words: [, ...words] }) => {
-        if (isDatabaseScript(words[0])) return runOnHosts(session, [...words, '--plan']);
+        if (isHostScript(words[0])) return runOnHosts(session, [...words, '--plan']);
         const filled = await fillForSession(session, words);
         if (filled === undefined) return false;
         session.write(filled.text);
@@ -156,13 +151,13 @@ export const SCRIPT_LEVEL: Level = {
       summary: 'configure a service',
       hasPlan: true,
       disturbsProcedures: false,
-      operandsWithOwnPlan: Object.keys(DATABASE_SCRIPTS),
+      operandsWithOwnPlan: Object.keys(HOST_SCRIPTS),
       run: async (session, { words: [, ...words] }) => {
-        if (isDatabaseScript(words[0])) return runOnHosts(session, words);
+        if (isHostScript(words[0])) return runOnHosts(session, words);
         const filled = await fillForSession(session, words);
         if (filled === undefined) return false;
         reportConditions(session, filled.conditions);
-        const problems = await loadStatements(session, filled.text);
+        const problems = await loadRecipe(session, filled.text);
         const ok = problems !== undefined && reportProblems(session, problems);
         const isCommitted = ok && (await commitDraft(session, { force: false }));
         session.draft = undefined;

@@ -4,9 +4,10 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { failWith } from '../../core/base/failure.ts';
 import { createForm, fillForm } from '../../core/crm-language/recipes/form.ts';
 import { type FilledTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
+import { parseValues } from '../../core/crm-language/recipes/values.ts';
 import { NAME_VALUE } from '../../core/crm-language/words.ts';
 import { reportProblems } from '../cib/commit.ts';
-import { loadStatements } from '../cib/load.ts';
+import { loadRecipe } from '../cib/load.ts';
 import type { Command, Level } from '../session/command.ts';
 import { editFile } from '../session/programs.ts';
 import type { Session } from '../session/session.ts';
@@ -29,11 +30,14 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
   const [name = '', ...templates] = words.filter(word => word !== 'params' && !NAME_VALUE.test(word));
   if (!/^\w[\w.-]*$/.test(name) || KEYWORDS.includes(name)) return session.error(`usage: new ${NEW_USAGE}`);
   if (listForms(session).includes(name)) return session.error(`${name} exists; "edit ${name}" changes it`);
-  const pairs = words.map(word => NAME_VALUE.exec(word)?.slice(1)).filter(pair => pair !== undefined);
-  const form = createForm(templates.length > 0 ? templates : [name], {
-    id: name,
-    ...Object.fromEntries(pairs),
-  });
+  const values = session.accept(
+    parseValues(
+      name,
+      words.filter(word => NAME_VALUE.test(word)),
+    ),
+  );
+  if (values === undefined) return false;
+  const form = createForm(templates.length > 0 ? templates : [name], { id: name, ...values });
   const problem = form.ok ? writeUserFile(getPath(session, name), form.text) : form.message;
   if (problem !== undefined) return session.error(problem);
   currentForms.set(session, name);
@@ -133,7 +137,7 @@ export const TEMPLATE_LEVEL: Level = {
         if (filled === undefined) return false;
         reportConditions(session, filled.conditions);
         for (const note of filled.notes) session.info(note);
-        const problems = await loadStatements(
+        const problems = await loadRecipe(
           session,
           filled.text,
           words.includes('replace') ? 'replace' : 'update',

@@ -26,7 +26,9 @@ export async function findRemoteHosts(
   return observations.flatMap(({ host, facts }) => (facts.nodeName === host.name ? host : []));
 }
 
-type Line = Pick<NodeFinding, 'level' | 'text' | 'resource'> & { readonly node: { readonly name: string } };
+type Line = Pick<NodeFinding, 'level' | 'text' | 'resource' | 'isNote'> & {
+  readonly node: { readonly name: string };
+};
 
 const PRINTERS = { error: 'error', warning: 'warn', advice: 'warn', note: 'info' } as const;
 
@@ -37,8 +39,8 @@ export function printFindings(session: Session, findings: readonly Line[]): bool
     ({ node, resource, level, text }) => `${resource ?? node.name} ${level} ${text}`,
   );
   for (const same of groups.values())
-    for (const { level, text } of same.slice(0, 1))
-      session[PRINTERS[level]](
+    for (const { level, text, isNote } of same.slice(0, 1))
+      session[PRINTERS[isNote ? 'note' : level]](
         `${same
           .map(({ node }) => node.name)
           .sort(compareNames)

@@ -112,12 +112,12 @@ const resolve = ({ facts }: Peer, word: string): readonly string[] | undefined =
         ?.slice(1)
     : [normalizeAddress(word)];
 
-const isEncrypted = ({ document }: Peer): boolean =>
+const isEncrypted = ({ document }: Pick<Peer, 'document'>): boolean =>
   ['crypto_cipher', 'crypto_hash', 'secauth'].some(
     key => !/^(?:none|off)$/.test(findValue(document, `totem.${key}`) ?? 'none'),
   );
 
-const usesKeyFile = (peer: Peer): boolean =>
+export const usesKeyFile = (peer: Pick<Peer, 'document'>): boolean =>
   isEncrypted(peer) && findValue(peer.document, 'totem.key') === undefined;
 
 /** The causes that need no comparison with another host. */

@@ -48,7 +48,7 @@ for (const [title, change, expected] of [
     { furtherSettings: { work_mem: '2', jit: '1', port_of_b: '1' } },
     /^INFO: postgresql: settings differ between a and b: work_mem, port_of_b;[^\n]*\n$/,
   ],
-  ['no server, or the release 0.6.0', { furtherSettings: undefined, loginRules: undefined }, /^$/],
+  ['no server', { furtherSettings: undefined, loginRules: undefined }, /^$/],
 ] as const)
   test(`the health of a host with ${title}`, async () => {
     const hosts = new DatabaseHosts();

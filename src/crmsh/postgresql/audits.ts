@@ -8,12 +8,13 @@ import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { GLANCE } from '../../observation/observe.ts';
-import type { HostFacts } from '../../postgresql/setup.ts';
-import type { Starter } from '../../postgresql/units.ts';
+import type { HostFacts, Starter } from '../../postgresql/setup-messages.ts';
 import { hostTime } from '../../system/clock.ts';
+import { readPairs } from '../databases/request.ts';
+import { BOOT_DANGER, describeDependents } from '../databases/request-checks.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
-import { type Copy, readPairs, runSetup } from './database.ts';
+import { type Copy, runSetup } from './database.ts';
 import {
   type Audited,
   compareFurtherSettings,
@@ -54,11 +55,11 @@ export function describeFork(
   ];
 }
 
-export function describeStarter({ name, isEnabled, dependents }: Starter): readonly string[] {
-  const danger = 'at boot, where it can become a second primary';
+export function describeStarter(starter: Starter): readonly string[] {
+  const { name, isEnabled } = starter;
   return [
-    ...(isEnabled ? [`${name} starts PostgreSQL ${danger}; "systemctl disable ${name}" ends that`] : []),
-    ...dependents.map(other => `${other} starts ${name} ${danger}; delete that dependency`),
+    ...(isEnabled ? [`${name} starts PostgreSQL ${BOOT_DANGER}; "systemctl disable ${name}" ends that`] : []),
+    ...describeDependents(starter),
   ];
 }
 

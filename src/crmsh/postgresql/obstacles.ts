@@ -4,7 +4,7 @@ import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
 import { describeUnusableCopy } from '../../planning/procedures/database-copies.ts';
 import { describeStarter } from './audits.ts';
-import { type Copy, type Database, isCurrent } from './database.ts';
+import type { Copy, Database } from './database.ts';
 
 type Request = Pick<Database, 'id' | 'keepsOld' | 'record' | 'replaced' | 'parameters'>;
 
@@ -69,12 +69,10 @@ function listHostObstacles(request: Request, source: Copy, copy: Copy): readonly
     return [
       `with a name of over ${MAX_NAME_LENGTH} characters, it cannot be the synchronous standby: rename the node`,
     ];
-  if (source.hasSeparateSettings && copy.hasSeparateSettings === false && isUnprepared(request, copy))
+  if (source.hasSeparateSettings && !copy.hasSeparateSettings && isUnprepared(request, copy))
     return [
       `no postgresql.conf in /etc/postgresql has data_directory = '${copy.pgdata}', as that of ${source.name} does`,
     ];
-  if (!request.keepsOld && request.replaced.includes(copy.name) && !isCurrent(copy))
-    return ['its release has no keep=false: upgrade it first'];
   // Later, the health reports them: a unit must not prevent a repair.
   if (!isUnprepared(request, copy) || copy.audit === undefined) return [];
   return copy.audit.starters.flatMap(starter =>

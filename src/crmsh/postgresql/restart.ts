@@ -1,7 +1,7 @@
 /** The shell's part of the trial before a restart: it can also read the hosts, and ask the user. */
 import { checkReportedSettings, describeSettingErrors, runTrial } from '../../client/standby-trial.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
-import type { HostFacts } from '../../postgresql/setup.ts';
+import type { HostFacts } from '../../postgresql/setup-messages.ts';
 import { withClient } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import { type AuditedPrimary, confirmOnTerminal } from './audits.ts';

@@ -179,7 +179,7 @@ for (const [title, a, b, reason] of [
   ['the recovery fails', { ...RESTORED, recoveryError: 'no WAL' }, {}, /has failed: no WAL/],
   ["a person's server is in its recovery", { ...RESTORED, role: 'standby' }, {}, /still in its recovery/],
   ['another server runs', RESTORED, { role: 'primary' }, /outside of the cluster on b/],
-  ['a host has an older release', RESTORED, { format: undefined }, /upgrade it/],
+  ['a host has an older release', RESTORED, { format: 1 }, /upgrade it/],
 ] as const)
   test(`no data are given up if ${title}`, async () => {
     const hosts = await beginRestore(a);

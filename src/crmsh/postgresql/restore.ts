@@ -27,7 +27,6 @@ import {
   type Database,
   describeReplacement,
   giveUpCopies,
-  isCurrent,
   listOnlineHosts,
   recordPrimary,
   runSetup,
@@ -46,9 +45,6 @@ async function observe(session: Session, client: ProcedureClient, database: Data
     purpose: 'check PostgreSQL',
   });
   if (isExpectedFailure(copies)) throw new ObservationError(copies.message);
-  const outdated = copies.find(copy => !isCurrent(copy));
-  if (outdated !== undefined)
-    throw new ObservationError(`${outdated.name} has a release without this script: upgrade it first`);
   return { ...present, copies };
 }
 

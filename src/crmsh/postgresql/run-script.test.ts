@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { FACTS } from '../../../test/support/hosts/database-hosts.ts';
 import { instant } from '../../core/base/time.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
@@ -15,17 +16,6 @@ const DATABASE = `${NODES}primitive db ocf:pacemaker:PostgreSQL params pgdata=/d
 property db-record: db_REPL_INFO="system=7 generation=4 primary=b"\n`;
 const COROSYNC = `nodelist {\n${['a', 'b'].map((name, i) => `node {\nname: ${name}\nnodeid: ${i + 1}\nring0_addr: 192.0.2.${i + 1}\n}\n`).join('')}}\n`;
 const at = (lsn: number) => ({ system: '7', ancestors: [], timeline: { id: 1, begin: 0 }, lsn });
-const FACTS = {
-  pgdata: '/data',
-  bindir: '/bin',
-  version: 15,
-  hasData: true,
-  role: 'standby',
-  position: at(100),
-  password: 'x',
-  problems: [],
-};
-
 /** Returns the output, and the changes of the record and of the data. */
 async function runScript(
   line: string,
@@ -67,7 +57,12 @@ async function runScript(
     return {
       status: 0,
       errors: '',
-      output: JSON.stringify({ ...FACTS, ...(host === 'b' ? b : isWatched && { role: 'primary' }) }),
+      output: JSON.stringify({
+        ...FACTS,
+        role: 'standby',
+        isStreaming: true,
+        ...(host === 'b' ? b : isWatched && { role: 'primary' }),
+      }),
     };
   };
   const write = (part: string) => {

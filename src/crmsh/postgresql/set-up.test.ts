@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
-import { AUDIT, DatabaseHosts, NODES } from '../../../test/support/hosts/database-hosts.ts';
+import { AUDIT, DatabaseHosts, FACTS, NODES } from '../../../test/support/hosts/database-hosts.ts';
 import { onFirstTimeline } from '../../../test/support/hosts/fake-postgresql.ts';
 import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
-import type { HostFacts, SetupJob } from '../../postgresql/setup.ts';
+import type { HostFacts, SetupJob } from '../../postgresql/setup-messages.ts';
 import type { Database } from './database.ts';
 import { setUpDatabase } from './set-up.ts';
 import { takeOver } from './take-over.ts';
@@ -60,7 +60,7 @@ for (const [title, node, change, reason] of [
 ] as const)
   test(`the first run changes nothing if ${title}`, async () => {
     const hosts = new DatabaseHosts({ text: NODES });
-    hosts.copies.a.hasSeparateSettings = true;
+    for (const copy of Object.values(hosts.copies)) copy.hasSeparateSettings = true;
     Object.assign(hosts.copies[node], change);
     assert.match((await hosts.crm(SET_UP)).errors, reason);
     assert.deepEqual(hosts.changes, []);
@@ -79,7 +79,7 @@ for (const [line, copies, errors, changes] of [
   ],
   ['postgresql replace=b keep=flase', {}, /true or false/, ''],
   ['postgresql keep=false', {}, /needs the nodes/, ''],
-  ['postgresql replace=c keep=false', { c: { format: undefined } }, /upgrade it/, ''],
+  ['postgresql replace=c keep=false', { c: { format: 1 } }, /upgrade it/, ''],
   ['postgresql replace=b', { b: MANUAL }, /^$/, 'a: seek timeline, c: seek timeline, b: give up data'],
   ['postgresql replace=b --plan', { b: MANUAL }, /^$/, ''],
   ['postgresql replace=c', { b: MANUAL }, /has no primary/, ''],
@@ -132,16 +132,7 @@ for (const [words, isGivenUp, changes] of [
 
 const POWER = 'primitive power stonith:fence_xvm\n';
 const HOSTS = ['a', 'b'].map((name, i) => ({ name, host: name, address: `192.0.2.${i + 1}` }));
-const COPY = {
-  pgdata: '/data',
-  bindir: '/bin',
-  version: 15,
-  hasData: true,
-  role: 'stopped',
-  position: onFirstTimeline(9),
-  password: 'x',
-  problems: [],
-};
+const COPY = { ...FACTS, position: onFirstTimeline(9) };
 const RECORD = { system: '7', generation: 2, primary: 'a' };
 const EXISTING = { parameters: { pgdata: '/data' }, record: RECORD };
 

@@ -3,22 +3,23 @@ import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
-import { sectionOf } from '../../core/cib/sections.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
-import { attribute, idOf, walk } from '../../core/xml/element.ts';
-import type { SetupJob } from '../../postgresql/setup.ts';
-import { commitDraft, reportProblems, verifyDraft } from '../cib/commit.ts';
-import { loadStatements } from '../cib/load.ts';
+import type { SetupJob } from '../../postgresql/setup-messages.ts';
+import { configure } from '../databases/configure.ts';
+import { type Host, readPairs } from '../databases/request.ts';
+import {
+  findChangedValue,
+  findFirstRunProblem,
+  listRivals,
+  type Rivalry,
+} from '../databases/request-checks.ts';
 import type { Session } from '../session/session.ts';
 import { confirmOnTerminal, describeFork, describeUnloggedTables } from './audits.ts';
 import {
   type Copy,
   type Database,
   describeReplacement,
-  type Host,
-  isCurrent,
-  readPairs,
   recordPrimary,
   runSetup,
   type Values,
@@ -27,46 +28,33 @@ import { isUnprepared, listSetupObstacles } from './obstacles.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
 import { watchCopies } from './watch-copies.ts';
 
-function findRequestProblem(
-  { id, parameters, primary, status, hosts }: Database,
-  values: Values,
-): string | undefined {
+function findRequestProblem(database: Database, values: Values): string | undefined {
+  const { id, parameters, primary, status } = database;
   if (!status.options.fencingEnabled || !status.options.haveFencing)
     return 'a failover of PostgreSQL needs fencing: configure that first';
+
   if (parameters !== undefined) {
     const address = status.resourceById.get(`${id}-address`);
     const present: Values = { strict: 'false', ...parameters, ...(address && readPairs(address.xml)) };
-    const read = (pairs: Values, key: string) => SETUP.parameters[key]?.type.read(pairs[key] ?? '', pairs);
-    const changed = ['ip', 'cidr_netmask', 'strict', 'pgdata', 'bindir'].find(
-      key => key in values && read(values, key) !== read(present, key),
-    );
-    return changed && `${id} exists with another value of ${changed}; "crm configure edit" changes it`;
+    const keys = ['ip', 'cidr_netmask', 'strict', 'pgdata', 'bindir'];
+    return findChangedValue(database, SETUP, { given: values, present, keys });
   }
+
   if (values.ip === undefined || primary === undefined)
     return 'postgresql needs values for: ip (IP address for the clients), primary (node that has the data)';
-  if (hosts.some(({ address }) => address === values.ip)) return `ip=${values.ip} is no free IP address`;
-  const node = status.nodeByName.get(primary);
-  return node?.online && !node.standby && !node.maintenance
-    ? undefined
-    : `${primary} cannot start a service now`;
+  return findFirstRunProblem(database, values);
 }
 
-/** Two resources must not manage one server, or one address. */
-function listRivals({ status, parameters }: Database, { pgdata }: Copy, { ip }: Values): readonly string[] {
-  if (parameters !== undefined) return [];
-  return [...walk(sectionOf(status.cib, 'resources') ?? status.cib)].flatMap(primitive => {
-    const pairs = readPairs(primitive);
-    const type = attribute(primitive, 'type') ?? '';
+const createRivalry = ({ pgdata }: Copy): Rivalry => ({
+  program: 'PostgreSQL',
+  managesServer: (type, pairs) => {
     const folder = pairs.datadir ?? pairs.pgdata ?? pgdata;
-    const hasServer =
+    return (
       /^(?:pgsql|postgresql)/i.test(type) &&
-      (folder.replace(/\/$/, '') === pgdata || folder.startsWith('/etc/'));
-    const hasAddress = type.startsWith('IPaddr') && pairs.ip === ip;
-    return hasServer || hasAddress
-      ? `${idOf(primitive)} manages ${hasServer ? 'PostgreSQL' : ip} already: remove it first, with "crm --force configure delete ${idOf(primitive)}"`
-      : [];
-  });
-}
+      (folder.replace(/\/$/, '') === pgdata || folder.startsWith('/etc/'))
+    );
+  },
+});
 
 async function survey(session: Session, database: Database, values: Values): Promise<Survey | Failure> {
   const { id, hosts, parameters, record, primary } = database;
@@ -96,7 +84,7 @@ async function survey(session: Session, database: Database, values: Values): Pro
   const copies = [source, ...others];
   return (
     failWithAny([
-      ...listRivals(database, source, values),
+      ...(parameters === undefined ? listRivals(database, createRivalry(source), values) : []),
       ...listSetupObstacles(database, source, copies),
     ]) ?? { source, copies }
   );
@@ -120,21 +108,6 @@ function selectReplaced(
   });
 }
 
-/** Without `commits`, only checks the text. */
-async function configure(
-  session: Session,
-  text: string,
-  { commits }: { readonly commits: boolean },
-): Promise<boolean> {
-  const problems = await loadStatements(session, text);
-  const isLoaded = problems !== undefined && reportProblems(session, problems);
-  const ok =
-    isLoaded &&
-    (await (commits ? commitDraft(session, { force: true }) : verifyDraft(session, { isCommit: true })));
-  session.draft = undefined;
-  return ok;
-}
-
 interface Survey {
   readonly source: Copy;
   readonly copies: readonly Copy[];
@@ -156,10 +129,9 @@ function describePreparation({ name, role, audit, side }: Copy): readonly string
   ];
 }
 
-/** A host of 0.5.0 does not report its routes, so its name is all that is known. */
 const listAddresses = (copy: Copy): readonly string[] => [
-  ...(isIP(copy.address) !== 0 || !isCurrent(copy) ? [copy.address] : []),
-  ...(copy.sources ?? []),
+  ...(isIP(copy.address) !== 0 ? [copy.address] : []),
+  ...copy.sources,
 ];
 
 /** No server stops before all hosts admit their peers. */

@@ -1,6 +1,6 @@
 /** The findings of the set-up and the health on the settings of the hosts: names and places, but never a value. */
 import { formatList } from '../../core/base/text.ts';
-import type { Audit } from '../../postgresql/audit.ts';
+import type { Audit } from '../../postgresql/setup-messages.ts';
 
 export interface Audited {
   readonly name: string;

@@ -4,12 +4,12 @@ import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
-import { isStreaming, nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
+import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
-import { type Copy, type Database, isCurrent, runSetup } from './database.ts';
+import { type Copy, type Database, runSetup } from './database.ts';
 import { describeRefusedLogin } from './obstacles.ts';
 
 const WATCH_SECONDS = 180;
@@ -76,8 +76,7 @@ async function listStragglers(
   if (isExpectedFailure(copies)) return copies;
   return copies.flatMap(copy => {
     const state = states.get(copy.name) ?? '';
-    const streams = isCurrent(copy) ? copy.isStreaming : copy.hasData && isStreaming(state);
-    if (streams && parseState(state).condition.endsWith('standby')) return [];
+    if (copy.isStreaming && parseState(state).condition.endsWith('standby')) return [];
     const refusal = copy.refusal && `${copy.name} cannot connect to ${primary.name}: ${copy.refusal}`;
     return { name: copy.name, refusal, progress: readProgress(copy, state, primary) };
   });

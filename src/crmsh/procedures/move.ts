@@ -26,7 +26,11 @@ export async function switchOver(session: Session, words: readonly string[]): Pr
   if (parsed === undefined) return false;
   const [resource, node, ...others] = parsed.positionals;
   if (resource === undefined || others.length > 0) return session.error('usage: switchover RSC [NODE]');
-  return carryOut(session, { kind: 'switchover', resource, node }, parsed.values);
+  return carryOut(
+    session,
+    { kind: 'switchover', resource, node, isForced: session.options.force },
+    parsed.values,
+  );
 }
 
 export async function drainNode(session: Session, words: readonly string[]): Promise<boolean> {

@@ -5,6 +5,7 @@ import { runSteps, type Steps } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
+import { emptyCib } from '../../core/cib/empty.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
@@ -120,6 +121,7 @@ async function restoreHosts(restore: Restore): Promise<boolean> {
     `restore the configuration, and wait for ${services}`,
   ];
   session.writeLine(['Steps:', ...steps.map((step, i) => `${i + 1}. ${step}`)].join('\n  '));
+  for (const warning of createRestoredCib(emptyCib(), restore.cib).warnings) session.warn(warning);
   if (isPlan) return reportResult(session, { outcome: 'done', lines: ['No host has been changed.'] });
   if (!(await confirmRestore(restore))) return false;
   const installed = await installHosts(session, client, installation);
@@ -136,7 +138,7 @@ async function restoreHosts(restore: Restore): Promise<boolean> {
 async function restoreRunningCluster(restore: Restore): Promise<boolean> {
   const { session, client, cib: saved, isPlan } = restore;
   const input = await client.readInput();
-  const { cib, kept } = createRestoredCib(input.cib, saved);
+  const { cib, kept, warnings } = createRestoredCib(input.cib, saved);
   const plan = createPlan(input, cib, { durations: await queryDurations(session) });
   const problems = [
     ...plan.problems.map(({ object, message }) => `${object}: ${message}`),
@@ -147,6 +149,7 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
   const comparisons = hosts && session.accept(await compareFiles(restore, hosts));
   if (comparisons === undefined) return false;
   printPlan(session, plan);
+  for (const warning of warnings) session.warn(warning);
   warnOfRisks(session, plan.risks);
   const print = (title: string, lines: readonly string[]) =>
     lines.length > 0 && session.writeLine([`${title}:`, ...lines].join('\n  '));

@@ -16,7 +16,7 @@ import {
   type RollOptions,
 } from '../../planning/procedures/roll-steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
-import { isWatchActivity, MOVE_WATCH_MS, ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
+import { isWatchActivity, MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
 import { UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
 import { toActionResult } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
@@ -155,8 +155,7 @@ const formatHandover = ({ first, timeoutMs, watchMs, mayStop, command }: RollGoa
   `--from=${formatRunner(first.runner)}`,
   `--timeout=${timeoutMs}ms`,
   '--reboot',
-  // A host with 0.5.0 refuses the option.
-  ...(watchMs === ROLL_WATCH_MS ? [] : [`--watch=${watchMs}ms`]),
+  `--watch=${watchMs}ms`,
   ...mayStop.map(id => `--may-stop=${id}`),
   ...(command === undefined ? [] : ['--', command]),
 ];

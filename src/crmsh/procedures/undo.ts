@@ -16,7 +16,7 @@ import {
 import { listRejections } from '../agents/before-write.ts';
 import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from '../cib/client.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
-import { warnOfRisks } from '../cib/side-effects.ts';
+import { passesRefusals, warnOfRisks } from '../cib/side-effects.ts';
 import { sendChange } from '../cib/stop-before-delete.ts';
 import { waitIfRequested } from '../cib/tool.ts';
 import { formatLocalTime } from '../history/local-time.ts';
@@ -102,14 +102,14 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
       session.writeLine('Nothing of this change is left to take back.');
       return true;
     }
-    const plan = createPlan(input, result.cib, { durations: await queryDurations(session) });
+    const plan = createPlan(input, result.cib, { durations: await queryDurations(session), isUndo: true });
     for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
     if (plan.problems.length > 0) return false;
     printPlan(session, plan);
-    warnOfRisks(session, [
-      ...(await listRejections(session, { before: input.cib, after: result.cib })),
-      ...plan.risks,
-    ]);
+    const rejections = await listRejections(session, { before: input.cib, after: result.cib });
+    const risks = [...rejections, ...plan.risks];
+    if (!passesRefusals(session, risks)) return false;
+    warnOfRisks(session, risks);
     if (!(await isApproved(session, plan.token, options))) return options.plan === true;
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
     if (!(await sendChange(session, { original: input.cib, cib: result.cib }, write))) return false;

@@ -61,6 +61,14 @@ test('adopt replaces the programs only in maintenance mode, and restores node at
   );
 });
 
+test('after the way back, adopt names the options that Pacemaker ignores', async () => {
+  const { adopt, cluster, takeErrors } = createBench();
+  cluster.cib.properties.set('dc-version', '2.1.5');
+  cluster.cib.properties.set('verify-stop', 'true');
+  assert.ok(await adopt('-y', 'pacemaker-ts'));
+  assert.match(takeErrors(), /Pacemaker ignores these options.*: verify-stop$/m);
+});
+
 test('maintenance does not end if the cluster would then touch a service', async () => {
   const move = '<rsc_action action="move" resource="web" source="node2" dest="node1"/>';
   const { adopt, hasSequence, takeErrors } = createBench({ actions: move });

@@ -5,6 +5,7 @@
  */
 
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { EXECUTOR_OPTION_NAMES } from '../../core/model/executor-options.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
 import type { Action } from '../../planning/procedures/setup/actions.ts';
 import { listNames } from '../../planning/procedures/setup/facts.ts';
@@ -41,11 +42,22 @@ const ADVICE =
 const FURTHER_OPTIONS =
   'To notice crashes at once, and to try failed addresses and web servers again: crm configure rsc_defaults early-monitor=true self-heal=true';
 
-/** The same command also goes back. */
-async function hasReturnedToPacemaker(session: Session): Promise<boolean> {
+/** The same command also goes back. Pacemaker accepts the options of this project, and ignores them without a word. */
+async function printOptionAdvice(session: Session): Promise<void> {
   const cib = await readXml(session, 'read-cib');
-  const pair = cib && [...walk(cib)].find(xml => attribute(xml, 'name') === 'dc-version');
-  return pair !== undefined && !attribute(pair, 'value')?.includes('pacemaker-ts');
+  const pairs = cib === undefined ? [] : [...walk(cib)].filter(({ name }) => name === 'nvpair');
+  const findPair = (name: string) => pairs.find(pair => attribute(pair, 'name') === name);
+
+  const version = findPair('dc-version');
+  const hasReturned = version !== undefined && !attribute(version, 'value')?.includes('pacemaker-ts');
+  if (!hasReturned) {
+    session.writeLine(FURTHER_OPTIONS);
+    return;
+  }
+
+  const ignored = EXECUTOR_OPTION_NAMES.filter(findPair);
+  if (ignored.length > 0)
+    session.warn(`Pacemaker ignores these options, so their protection has ended: ${ignored.join(', ')}`);
 }
 
 export async function adoptCluster(session: Session, words: readonly string[]): Promise<boolean> {
@@ -85,7 +97,7 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
     TITLES[kind] && `${kinds.indexOf(kind) + 1}/${kinds.length} ${TITLES[kind]}`;
   if (!(await runRestart(session, restart, { advice: ADVICE, formatTitle }))) return false;
   session.writeLine('The new cluster manager is responsible for all services now.');
-  if (!(await hasReturnedToPacemaker(session))) session.writeLine(FURTHER_OPTIONS);
+  await printOptionAdvice(session);
   return true;
 }
 

@@ -217,8 +217,9 @@ export async function runTiming(session: Session, words: readonly string[]): Pro
   const [word, extra] = parsed.positionals;
   const timing = TIMINGS.find(name => name === word);
   if (timing === undefined || extra !== undefined) return session.error('usage: timing [-y] fast|default');
+  const isForced = session.options.force;
   const { changeTiming } = await import('./timing.ts');
-  return runWithAnswers(session, parsed.values.yes, () => changeTiming(session, timing));
+  return runWithAnswers(session, parsed.values.yes, () => changeTiming(session, timing, { isForced }));
 }
 
 const REMOTE_OPTIONS = {

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { createConfiguration, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
+import { addPings } from '../../core/corosync/pings.ts';
 import { type QuorumDevice, setQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
@@ -138,7 +139,7 @@ async function prepareFiles(
     name,
     addresses: new Map(addresses.entries()),
   }));
-  const document = createConfiguration({ name: options.clusterName, nodes });
+  const document = addPings(createConfiguration({ name: options.clusterName, nodes }));
   const files = {
     configuration: formatDocument(applyTiming(document, options.timing)),
     authkey: randomBytes(AUTHKEY_BYTES).toString('base64'),

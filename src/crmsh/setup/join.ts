@@ -13,6 +13,7 @@ import {
   removeNode,
 } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
+import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
@@ -168,7 +169,9 @@ async function addOwnNode(
     );
   const position = readNodes(document).findIndex(entry => isEntryOf(entry, own));
   const isListed = isDeepStrictEqual(readNodes(document)[position], node);
-  const extended = isListed ? document : addNode(removeNode(document, position), node);
+  const extended = isListed
+    ? document
+    : adjustPings(addNode(removeNode(document, position), node), { before: document });
   // The members load this file before the new node starts, so three nodes never have the consensus of two.
   const changed = deleteShortConsensus(extended);
   if (changed !== extended)

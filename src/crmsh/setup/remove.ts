@@ -2,6 +2,7 @@
 
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
+import { adjustPings } from '../../core/corosync/pings.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { describeSilence, selectStates } from '../../planning/procedures/setup/facts.ts';
 import { listVoteWarnings } from '../../planning/procedures/setup/reconfigure.ts';
@@ -54,7 +55,7 @@ async function removeOneNode(session: Session, word: string, { isForced }: Remov
     return session.error(`${first.silentHosts.map(describeSilence).join('; ')}; nothing was changed`);
   const change = {
     hosts: selectStates(first, others),
-    document: listed ? removeNode(document, position) : document,
+    document: listed ? adjustPings(removeNode(document, position), { before: document }) : document,
   };
   const removal = { node, change, isForced };
   const obstacle = findRemovalObstacle(first, removal);

@@ -239,3 +239,70 @@ test('timing keeps the token timeout of the administrator', async () => {
   await succeed(cluster, 'cluster timing -y fast');
   assert.equal(findValue(parseDocument(cluster.readConfiguration('node2')).document, 'totem.token'), '8000');
 });
+
+function addHeuristics(cluster, settings: readonly string[]): void {
+  const section = ['heuristics {', ...settings, 'exec_gateway: /bin/ping -c 4 gateway', '}'].join('\n');
+  for (const name of ['node1', 'node2']) {
+    const text = cluster.readConfiguration(name).replace(/^ *net \{/m, `${section}\n$&`);
+    cluster.files.set(`${name}:${COROSYNC_CONF}`, text);
+  }
+}
+
+const MISFITS: readonly (readonly [string, readonly string[], RegExp])[] = [
+  ['without limits', ['mode: on'], /timeout would fall from 5 s to 1.5 s, and .* from 15 s to 2.5 s/],
+  [
+    'with one limit',
+    ['mode: sync', 'timeout: 4000'],
+    /run "crm corosync set \S+\.sync_timeout 4000; crm corosync push"/,
+  ],
+  [
+    'that outlast the vote',
+    ['mode: on', 'timeout: 4000', 'sync_timeout: 5000'],
+    /may take 5 s, but .* only 5 s/,
+  ],
+];
+
+for (const [title, settings, reason] of MISFITS) {
+  test(`the short times are refused beside heuristics ${title}, unless they are forced`, async () => {
+    const cluster = await create(INIT);
+    addHeuristics(cluster, settings);
+    await refuse(cluster, 'cluster timing -y fast', reason);
+    await refuse(
+      cluster,
+      'cluster init qdevice -y --qnetd-hostname witness --fast',
+      /"crm cluster timing fast"/,
+    );
+
+    await succeed(cluster, '--force cluster timing fast');
+    await succeed(cluster, 'cluster timing -y fast');
+    await succeed(cluster, 'cluster timing -y default');
+  });
+}
+
+test('the short times are set beside heuristics that are off, or whose own limits fit', async () => {
+  for (const settings of [['mode: off'], ['mode: on', 'timeout: 4000', 'sync_timeout: 4000']]) {
+    const cluster = await create(INIT);
+    addHeuristics(cluster, settings);
+    await succeed(cluster, 'cluster timing -y fast');
+    assert.deepEqual(readTimes(cluster), FAST);
+  }
+});
+
+test('another server of the quorum device keeps the heuristics', async () => {
+  const cluster = await create(INIT);
+  addHeuristics(cluster, ['mode: on']);
+  await succeed(cluster, 'cluster init qdevice -y --qnetd-hostname witness --qdevice-port 5404');
+  assert.match(cluster.readConfiguration('node2'), /port: 5404.*exec_gateway/s);
+});
+
+test('init delays the start after a boot with a disk or with short times, unless there is a delay', async () => {
+  const readDelay = cluster => readVariables(cluster, 'node2').SBD_DELAY_START;
+  assert.equal(readDelay(await create(`${INIT} --fast`)), '24');
+  assert.equal(readDelay(await create('cluster init -y -N node2 -s /dev/a')), '67');
+
+  const cluster = await create(INIT);
+  assert.equal(readDelay(cluster), undefined);
+  await succeed(cluster, 'sbd configure delay-start=100');
+  await succeed(cluster, 'cluster init sbd -y -s /dev/a');
+  assert.equal(readDelay(cluster), '100');
+});

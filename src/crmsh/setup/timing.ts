@@ -7,6 +7,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
+import { findHeuristicsMisfit } from '../../core/corosync/heuristics.ts';
+import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
 import { hasLoadedTimes, TIME_PROBES } from '../../node-check/times.ts';
 import { observeHosts } from '../../observation/observe.ts';
@@ -21,7 +23,11 @@ import { findProblem, getDefaultTimeouts, getFullDelay, listCibEdits } from './s
 
 const COMMAND = 'crm cluster timing';
 
-export async function changeTiming(session: Session, timing: Timing): Promise<boolean> {
+export async function changeTiming(
+  session: Session,
+  timing: Timing,
+  { isForced }: { readonly isForced: boolean },
+): Promise<boolean> {
   const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
 
@@ -32,6 +38,8 @@ export async function changeTiming(session: Session, timing: Timing): Promise<bo
 
   const corosync = session.accept(await planCorosync(session, cluster, timing));
   if (corosync === undefined) return false;
+
+  if (corosync.misfit !== undefined && !isForced) return session.error(corosync.misfit);
 
   const usesSbd = cluster.hosts.some(({ isActive }) => isActive);
   const sbd = usesSbd ? await planSbd(session, cluster, corosync.document, timing) : undefined;
@@ -57,12 +65,19 @@ export async function changeTiming(session: Session, timing: Timing): Promise<bo
   return isDone;
 }
 
-/** `isInEffect`: each host has the new file already, and runs with its times. */
+interface CorosyncPlan {
+  readonly document: Section;
+  /** Each host has the new file already, and runs with its times. */
+  readonly isInEffect: boolean;
+  /** Why the new times would break the heuristics of the quorum device. */
+  readonly misfit: string | undefined;
+}
+
 async function planCorosync(
   session: Session,
   { hosts }: SbdCluster,
   timing: Timing,
-): Promise<{ readonly document: Section; readonly isInEffect: boolean } | Failure> {
+): Promise<CorosyncPlan | Failure> {
   const observations = await observeHosts(session, hosts, TIME_PROBES, { required: ['configuration'] });
   const results = observations.map(({ result }) => result);
   const failure = findHostFailure(hosts, results, 'read corosync.conf');
@@ -78,7 +93,9 @@ async function planCorosync(
     return failWith(`${other.host.name} has another corosync.conf; see "crm corosync diff"`);
 
   const isInEffect = observations.every(({ facts }) => facts.configuration === text && hasLoadedTimes(facts));
-  return { document, isInEffect };
+  const from = readCorosyncTimes(parseDocument(observations[0]?.facts.configuration ?? '').document);
+  const misfit = findHeuristicsMisfit(document, { from, to: readCorosyncTimes(document) });
+  return { document, isInEffect, misfit };
 }
 
 /** `document`: the new corosync.conf. */

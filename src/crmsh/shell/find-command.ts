@@ -18,7 +18,7 @@ export function findCommand(level: Level, word: string): CommandMatch {
   for (const name of sublevels)
     for (const alias of lookUp(LEVELS, name)?.aliases ?? []) aliases.set(alias, name);
   const names = [...Object.keys(level.commands), ...sublevels];
-  // Scripts for earlier releases abbreviate `restart` as `rest`, and `locate` as `lo`.
+  // Scripts for crmsh abbreviate `restart` as `rest`, and `locate` as `lo`.
   const others = names.filter(name => {
     const { isProcedure, yieldsAbbreviations } = lookUp(level.commands, name) ?? {};
     return name === word || !(isProcedure || yieldsAbbreviations);

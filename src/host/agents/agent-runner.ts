@@ -28,6 +28,7 @@ import {
   ocfEnvironment,
 } from './environment.ts';
 import { FlightRecorder, type RecordedAction } from './flight-recorder.ts';
+import { inspectThisHost } from './inspection-task.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
 import { MetadataCache, readFileVersion } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
@@ -218,6 +219,7 @@ export class AgentRunner {
   /** Never rejects. */
   runTask(task: NodeTask): Promise<TaskAnswer> {
     if (task.kind === 'check') return checkNode();
+    if (task.kind === 'inspect') return inspectThisHost(task.candidates);
     if (task.kind === 'log') return this.readLog(task);
     return this.#reload(task).catch(error => refuseTask('failed', describeError(error)));
   }

@@ -24,6 +24,7 @@ import type { ClusterLayer, NodeHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { Loop } from '../loop.ts';
 import { CorosyncConnection } from './connection.ts';
+import { DeliveryWatch } from './delivery-watch.ts';
 import { DeviceVoteWatch } from './device-vote.ts';
 import { encodeFrame, FrameAssembler } from './frame-codec.ts';
 import type { ProcessAddress } from './libraries.ts';
@@ -53,6 +54,7 @@ export class CorosyncLayer implements ClusterLayer {
   readonly #loop: Loop<State<string>, Event<string>, Effect<string>, Env>;
   readonly #deviceVote = new DeviceVoteWatch(isMissing => this.#options.handlers.deviceVote(isMissing));
   readonly #links = new LinkWatch(links => this.#options.handlers.downLinks(links));
+  readonly #deliveries = new DeliveryWatch(isStalled => this.#options.handlers.delivery(isStalled));
   #configuration: CorosyncConfiguration;
   #connection: CorosyncConnection | undefined;
   #assembler = new FrameAssembler();
@@ -129,6 +131,7 @@ export class CorosyncLayer implements ClusterLayer {
   #connect(): void {
     this.#assembler = new FrameAssembler();
     this.#outgoing = [];
+    this.#deliveries.restart();
     try {
       this.#readConfiguration();
       if (this.#isClosed) return;
@@ -137,6 +140,7 @@ export class CorosyncLayer implements ClusterLayer {
       this.#connection = new CorosyncConnection({
         message: (sender, bytes) => {
           const from = formatKey(sender);
+          if (from === self) this.#deliveries.noteDelivery();
           const frame = this.#assembler.add(from, bytes);
           if (frame !== undefined) this.#loop.post({ kind: 'frame', from, frame });
         },
@@ -277,6 +281,7 @@ export class CorosyncLayer implements ClusterLayer {
   #transmit(frame: ProcessFrame<string>): void {
     if (this.#outgoing.length === 0) setImmediate(() => this.#flush());
     this.#outgoing.push(...encodeFrame(frame));
+    this.#deliveries.noteSending(performance.now(), this.#configuration);
   }
 
   /** Sends the frames that Corosync accepts now, and tries the rest again soon. */

@@ -22,7 +22,7 @@ test('a frame is the same after its pieces are put together, with and without co
   assert.ok(countBytes(encodeFrame(LONG)) < LONG.payload.length / 20);
 });
 
-test('a greeting is never compressed, and one in the pieces of 0.1.0 is marked as unsupported', () => {
+test('a greeting is never compressed, and has the bit that the release before requires', () => {
   const [piece] = encodeFrame({
     ...{
       kind: 'greeting',
@@ -34,8 +34,8 @@ test('a greeting is never compressed, and one in the pieces of 0.1.0 is marked a
     ...{ protocol: { version: 1, oldest: 1 }, configuredNodes: [], ring: 1, quorate: true },
     ...{ previous: '', isEstablished: false },
   });
-  assert.equal(new FrameAssembler().add('1:1', piece).isUnsupported, false);
-  assert.equal(new FrameAssembler().add('1:1', Buffer.from([3, ...piece.subarray(1)])).isUnsupported, true);
+  assert.equal(piece[0], 0b0111);
+  assert.equal(new FrameAssembler().add('1:1', piece).kind, 'greeting');
 });
 
 test('damaged compressed data are dropped', () => {

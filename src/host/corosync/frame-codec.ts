@@ -3,10 +3,12 @@
  * sender arrive in order; a frame takes its place in the order of all messages with its last piece.
  * Long frames are compressed, because Corosync sends each one to all nodes.
  */
+
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { CONTROL_FRAME, type ProcessFrame, type ProcessKey } from '../../core/cluster/process-frames.ts';
 import { decodeShape } from '../../core/messages/json.ts';
 import { nodeName } from '../../core/model/names.ts';
+import { READS_COMPRESSION } from '../../core/previous-release/sent-flags.ts';
 
 const PIECE_BYTES = 256 * 1024;
 /** A shorter frame needs at most three packets. */
@@ -16,8 +18,6 @@ const MAX_FRAME_BYTES = 256 * 1024 * 1024;
 /** First byte of a piece: bits. */
 const FIRST_PIECE = 1;
 const LAST_PIECE = 2;
-/** Set in all pieces by every release after 0.1.0. */
-const READS_COMPRESSION = 4;
 const IS_COMPRESSED = 8;
 /** First byte of a frame. */
 const PAYLOAD = 0x50;
@@ -77,8 +77,7 @@ export class FrameAssembler {
     if ((bits & LAST_PIECE) === 0) return undefined;
     this.#pieces.delete(sender);
     const bytes = pieces.length === 1 ? content : Buffer.concat(pieces);
-    const frame = decodeFrame((bits & IS_COMPRESSED) === 0 ? bytes : decompress(bytes));
-    return frame?.kind === 'greeting' ? { ...frame, isUnsupported: (bits & READS_COMPRESSION) === 0 } : frame;
+    return decodeFrame((bits & IS_COMPRESSED) === 0 ? bytes : decompress(bytes));
   }
 
   /** Drops the incomplete frames of senders that have left. */

@@ -20,6 +20,8 @@ export interface CorosyncConfiguration {
   readonly nodes: readonly (Node & ConfiguredNode)[];
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
   readonly detectionTime: number;
+  /** Milliseconds for which a new ring can wait for the quorum device; 0 without one. */
+  readonly deviceSyncTime: number;
   readonly quorumRules: QuorumRules;
   readonly hasQuorumDevice: boolean;
   /** Without one, Corosync never reports the quorum of a ring. */
@@ -29,6 +31,7 @@ export interface CorosyncConfiguration {
 /** Longest key in bytes, with the terminating zero. */
 const KEY_SIZE = 256;
 const DEFAULT_TOKEN_TIMEOUT_MS = 3000;
+const DEFAULT_SYNC_TIMEOUT_MS = 30_000;
 /** Corosync's default for the time to agree on a new ring, as a multiple of the token timeout. */
 const CONSENSUS_FACTOR = 1.2;
 
@@ -60,6 +63,9 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
       clusterName,
       nodes,
       detectionTime: token + consensus,
+      deviceSyncTime: hasQuorumDevice
+        ? (getNumber('quorum.device.sync_timeout') ?? DEFAULT_SYNC_TIMEOUT_MS)
+        : 0,
       quorumRules: readQuorumRules(handle[0], nodes),
       hasQuorumDevice,
       hasQuorumProvider,

@@ -57,10 +57,9 @@ test('all parts of the lineage are loaded, also after an editor has changed the 
   assert.deepEqual(load().lineage, LINEAGE);
 });
 
-test('the last line has format 1, which is all that earlier releases read and write', async context => {
-  const { read, edit, load } = await createFolder(context);
-  assert.match(read('cib.xml'), /\n<\?pacemaker-ts term="9" writes="2" previous="4.1" digest="\w+"\?>\n$/);
-  edit('cib.xml', text => text.replace(/<\?pacemaker-ts format.*\n/, ''));
+test('a file of format 1 has only the term and the writes', async context => {
+  const { edit, load } = await createFolder(context);
+  edit('cib.xml', text => text.replace(/<\?pacemaker-ts format.* term=/, '<?pacemaker-ts term='));
   assert.deepEqual(load().lineage, { term: 9, writes: 2, previous: { term: 4, writes: 1 } });
 });
 

@@ -42,7 +42,7 @@ test('the next executor reads the recorded resources, other accounts cannot', ()
 
 for (const [kind, text, reason] of [
   ['torn', '{"asker":', /JSON/],
-  ['incomplete', '{"call":1}', /resource is missing/],
+  ['incomplete', '{"call":1}', /asker is missing/],
   ['empty', 'null', /it is not an object/],
   ['newer', '{"version":99}', /version 99 of the format "active resource" is from a newer release/],
 ] as const) {

@@ -2,28 +2,14 @@
  * Records the resources that may be active, with their parameters, for the next executor process. One file per resource,
  * readable only by the executor's account because parameters may contain passwords.
  */
-import { COUNT, number, record, type Shape, TEXT } from '../../core/base/shape.ts';
-import type { ExecutorAction } from '../../core/messages/executor.ts';
+import { type ExecutorAction, REPORTED_ACTION } from '../../core/messages/executor.ts';
 import { RecordFolder, type RecordFolderOptions } from '../record-folder.ts';
-
-const OPEN = { isOpen: true };
-const ACTION = record(
-  {
-    call: COUNT,
-    resource: TEXT,
-    agent: record({ standard: TEXT, type: TEXT }, OPEN),
-    operation: TEXT,
-    timeout: number(),
-    parameters: record({}, OPEN),
-  },
-  OPEN,
-) as Shape<unknown> as Shape<ExecutorAction>;
 
 export class ActiveResourceStore {
   readonly #folder: RecordFolder<ExecutorAction>;
 
   constructor(options: RecordFolderOptions) {
-    this.#folder = new RecordFolder({ ...options, format: 'active resource', shape: ACTION });
+    this.#folder = new RecordFolder({ ...options, format: 'active resource', shape: REPORTED_ACTION });
   }
 
   /** Returns one action for each recorded resource, with its parameters. */

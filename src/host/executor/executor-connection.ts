@@ -5,9 +5,16 @@
 
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import type { ExecutorListing, ExecutorReply, ExecutorRequest } from '../../core/messages/executor.ts';
+import { ANY_TEXT, oneOf, openRecord, optional, type TypeOf } from '../../core/base/shape.ts';
+import {
+  EXECUTOR_REPLY,
+  type ExecutorListing,
+  type ExecutorReply,
+  type ExecutorRequest,
+} from '../../core/messages/executor.ts';
 import { encodeMessage } from '../../core/messages/json.ts';
-import { decodeVersioned, encodeVersioned } from '../../core/messages/versioned.ts';
+import { checkShape, decodeVersioned, encodeVersioned } from '../../core/messages/versioned.ts';
+import { LIST_FLAGS } from '../../core/previous-release/sent-flags.ts';
 import { findRecordedDaemon } from '../../system/platform/process-groups.ts';
 import { LineChannel } from '../ipc/line-channel.ts';
 import { authenticate, killProcess } from '../ipc/peer-credentials.ts';
@@ -30,9 +37,9 @@ export interface ConnectionHandlers {
   readonly log: Log['write'];
 }
 
-type ReceivedReply =
-  | (ExecutorReply & { readonly program?: string })
-  | { readonly kind: 'refused'; readonly problem: string };
+/** The socket adds `program` to the reply `listed`, and has a reply of its own. */
+const RECEIVED_REPLY = EXECUTOR_REPLY.extend({ program: optional(ANY_TEXT) });
+const REFUSAL = openRecord({ kind: oneOf('refused'), problem: ANY_TEXT });
 
 export class ExecutorConnection {
   readonly #path: string;
@@ -89,7 +96,9 @@ export class ExecutorConnection {
 
   #write(request: ExecutorRequest): void {
     this.#channel?.send(
-      request.kind === 'list' ? encodeVersioned('executor socket', request) : encodeMessage(request),
+      request.kind === 'list'
+        ? encodeVersioned('executor socket', { ...request, ...LIST_FLAGS })
+        : encodeMessage(request),
     );
   }
 
@@ -111,16 +120,32 @@ export class ExecutorConnection {
 
   #handleLine(line: string): void {
     const decoded = decodeVersioned('executor socket', line);
-    const reply = decoded.ok
-      ? (decoded.value as ReceivedReply)
-      : { kind: 'refused' as const, problem: decoded.message };
-    if (reply.kind === 'refused') this.#refuse(reply.problem);
-    else if (reply.kind === 'listed' && this.#resolveListing !== undefined) this.#finishListing(reply);
-    else {
-      if (!BOOKKEEPING.has(reply.kind)) this.#messageCount += 1;
-      if (reply.kind === 'listed') this.#handleListing(reply.program);
-      this.#handlers.reply(reply);
+    if (!decoded.ok) {
+      this.#refuse(decoded.message);
+      return;
     }
+
+    const refusal = checkShape(decoded.value, REFUSAL);
+    if (refusal.ok) {
+      this.#refuse(refusal.value.problem);
+      return;
+    }
+
+    // After a host has gone back, its executor is that of the later release, until it is replaced.
+    const reply = checkShape(decoded.value, RECEIVED_REPLY);
+    if (reply.ok) this.#handleReply(reply.value);
+    else this.#handlers.log('warning', `dropped a reply of pacemaker-execd: ${reply.message}`);
+  }
+
+  #handleReply(reply: TypeOf<typeof RECEIVED_REPLY>): void {
+    if (reply.kind === 'listed' && this.#resolveListing !== undefined) {
+      this.#finishListing(reply);
+      return;
+    }
+
+    if (!BOOKKEEPING.has(reply.kind)) this.#messageCount += 1;
+    if (reply.kind === 'listed') this.#handleListing(reply.program);
+    this.#handlers.reply(reply);
   }
 
   #refuse(problem: string): void {

@@ -1,16 +1,17 @@
 /**
  * Socket of `pacemaker-execd`. Accepts one connection, from a `pacemakerd` that runs as hacluster, as root, or as the same
  * account. The request `list` and its reply have the `version` of the protocol, the reply also identifies the `program`. A
- * request of a newer version gets the reply `refused`.
+ * request of a newer version, or with an unknown kind or field, gets the reply `refused`.
  */
 
 import { lchownSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
-import type { ExecutorReply, ExecutorRequest } from '../../core/messages/executor.ts';
+import { EXECUTOR_REQUEST, type ExecutorReply } from '../../core/messages/executor.ts';
 import { encodeMessage } from '../../core/messages/json.ts';
-import { decodeVersioned, encodeVersioned } from '../../core/messages/versioned.ts';
+import { checkShape, decodeVersioned, encodeVersioned } from '../../core/messages/versioned.ts';
+import { addListingFlags } from '../../core/previous-release/executor-listing.ts';
 import { findRecordedDaemon } from '../../system/platform/process-groups.ts';
 import { LineChannel } from '../ipc/line-channel.ts';
 import { authenticate, killProcess } from '../ipc/peer-credentials.ts';
@@ -41,7 +42,7 @@ export class ExecutorListener {
     const program = this.#program;
     this.#channel?.send(
       reply.kind === 'listed'
-        ? encodeVersioned('executor socket', { ...reply, program })
+        ? encodeVersioned('executor socket', { ...addListingFlags(reply), program })
         : encodeMessage(reply),
     );
   }
@@ -67,9 +68,14 @@ export class ExecutorListener {
       line: line => {
         if (channel !== this.#channel) return;
         const decoded = decodeVersioned('executor socket', line);
-        if (decoded.ok) this.#post({ kind: 'request', request: decoded.value as ExecutorRequest });
-        else if (decoded.reason === 'damaged') channel.abort(decoded.message);
-        else channel.send(encodeMessage({ kind: 'refused', problem: decoded.message }));
+        if (!decoded.ok && decoded.reason === 'damaged') {
+          channel.abort(decoded.message);
+          return;
+        }
+
+        const request = decoded.ok ? checkShape(decoded.value, EXECUTOR_REQUEST) : decoded;
+        if (request.ok) this.#post({ kind: 'request', request: request.value });
+        else channel.send(encodeMessage({ kind: 'refused', problem: request.message }));
       },
       closed: () => {
         if (channel !== this.#channel) return;

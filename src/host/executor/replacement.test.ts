@@ -10,6 +10,8 @@ import { ExecutorReplacement } from './replacement.ts';
 
 const IDLE: ExecutorListing = {
   kind: 'listed',
+  stopped: [],
+  connections: [],
   running: [],
   recurring: [],
   unacknowledged: [],

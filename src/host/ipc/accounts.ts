@@ -1,12 +1,13 @@
 /** Looks up accounts in other threads: the name service can be a server that does not answer. */
+
 import { promisify } from 'node:util';
 import koffi from 'koffi';
+import { CLUSTER_GROUP } from '../../core/cib/access/permissions.ts';
 import type { User } from '../../core/messages/client.ts';
 import { BlockingQueue, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
 import { readProcessFile } from '../../system/process-table.ts';
 
 export const CLUSTER_USER = 'hacluster';
-export const CLUSTER_GROUP = 'haclient';
 
 const NAME_SERVICE = 'the name service';
 const USUAL_GROUP_COUNT = 256;

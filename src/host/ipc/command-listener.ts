@@ -41,6 +41,8 @@ export interface Command {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly identity: ClientIdentity;
+  /** Whether the client has closed its connection, as after the timeout of its caller. */
+  readonly hasClientEnded?: () => boolean;
 }
 
 export interface CommandOutput {
@@ -122,7 +124,9 @@ export class CommandListener {
     try {
       const command = parseCommand(request.toString(), identity);
       // A process of its own refuses the characters that the CIB cannot store.
-      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter)) result = this.#run(command, announce);
+      const isStorable = isUtf8(request) && !command.args.some(hasForbiddenCharacter);
+      const hasClientEnded = () => isClosedByPeer(socket);
+      if (isStorable && !hasClientEnded()) result = this.#run({ ...command, hasClientEnded }, announce);
     } catch {
       // The client runs the command itself, and shows the error.
     }
@@ -138,6 +142,12 @@ export class CommandListener {
       socket.end(`${head}${texts.join('')}exit ${exitStatus}\n`);
     });
   }
+}
+
+/** A living client has ended its side of the connection, too. So only a write shows the difference, and an empty one suffices. */
+function isClosedByPeer(socket: Socket): boolean {
+  if (socket.writable) socket.write('');
+  return !socket.writable;
 }
 
 /** Reads a request, see the protocol above. Throws if its version is newer. */

@@ -7,7 +7,7 @@
  * | the hub | `version N` (first), `members JSON`, `from NODE PAYLOAD`, `ping`, `refused REASON` (last) |
  * | the demo | `join JSON` (first), `partition JSON`, answered by `done` |
  *
- * The join can have a `version`. Nodes omit version 1, because the hub of release 0.1.0 refuses unknown fields.
+ * The join can have a `version`. Without one, it has version 1.
  */
 import { BOOLEAN, list, name, oneOf, record, type TypeOf } from '../../core/base/shape.ts';
 import { CONFIGURED_NODE } from '../../core/cluster/votes.ts';

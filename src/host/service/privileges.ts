@@ -2,6 +2,7 @@
  * `pacemakerd` is started by root, opens the files and connections that only root can open, and then continues as the user hacluster. Only the
  * executor stays root, because it runs the agents.
  */
+
 import {
   closeSync,
   constants,
@@ -16,8 +17,9 @@ import {
   readdirSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { CLUSTER_GROUP } from '../../core/cib/access/permissions.ts';
 import { hasTrustedOwner } from '../../system/private-file.ts';
-import { CLUSTER_GROUP, CLUSTER_USER, readClusterGroupIds } from '../ipc/accounts.ts';
+import { CLUSTER_USER, readClusterGroupIds } from '../ipc/accounts.ts';
 import { libc } from '../process/libc.ts';
 import { linuxNumbers } from '../process/linux-numbers.ts';
 import { setAccessList } from './access-list.ts';

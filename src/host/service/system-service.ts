@@ -6,7 +6,7 @@ import { describeError } from '../../core/base/failure.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
 import { hasTasksBesidesDisks, listStalls } from '../../system/blocking-queue.ts';
-import { allowGroup } from '../corosync/access.ts';
+import { allowUser } from '../corosync/access.ts';
 import type { Log } from '../log.ts';
 import type { LogFile } from '../log-file.ts';
 import { applyOwnCoreLimit, raiseCoreLimitOfAgents } from '../process/core-files.ts';
@@ -97,7 +97,7 @@ export class SystemService {
     const { cibFolder, eventFolder, schedulerInputFolder } = this.#paths;
     for (const folder of [cibFolder, eventFolder, schedulerInputFolder])
       this.#prepareDataFolder(folder, this.account);
-    allowGroup(this.account.gid);
+    allowUser(this.account.uid);
     this.#protectMemory();
     await dropPrivileges(this.account);
     applyOwnCoreLimit();

@@ -58,6 +58,44 @@ testInside('an address that the repeated stop leaves is deleted, and no other', 
   assert.deepEqual(left.sort(), ['address 10.9.9.1 on front', 'address 10.9.9.9 on port']);
 });
 
+testInside('the same address with another prefix stays, whichever was first', async host => {
+  const [addOther, deleteOther] = ['add', 'del'].map(verb => `ip address ${verb} 10.9.9.9/32 dev front`);
+  await host.run(addOther);
+  await host.act('start', address, ADD);
+  assert.deepEqual(await host.act('stop', address, DELETE), []);
+
+  await host.run(deleteOther);
+  await host.act('start', address, ADD);
+  await host.run(addOther);
+  assert.deepEqual(await host.act('stop', address, DELETE), []);
+
+  const adopted = service('adopted', { ip: '10.9.9.9', nic: 'front', cidr_netmask: '24' }, 'IPaddr2');
+  assert.deepEqual(await host.act('stop', adopted), []);
+});
+
+testInside(
+  'the address that lvs_support puts back on lo stays, also without a record of the start',
+  async host => {
+    const director = service('web', { ip: '10.9.9.9', lvs_support: 'true' }, 'IPaddr2');
+    const [toLink, toLoopback] = [
+      `ip address del 10.9.9.9/32 dev lo; ${ADD}`,
+      `${DELETE}; ip address add 10.9.9.9/32 dev lo`,
+    ];
+    await host.run(ADD);
+    assert.deepEqual(await host.act('stop', director, toLoopback), []);
+    assert.deepEqual(await host.act('start', director, toLink), [ADDRESS]);
+    assert.deepEqual(await host.act('stop', director, toLoopback), []);
+    await host.run('ip address del 10.9.9.9/32 dev lo');
+  },
+);
+
+testInside('an address of the host is no part of a resource in another namespace', async host => {
+  const elsewhere = service('web', { ip: '10.9.9.9', network_namespace: 'blue' }, 'IPaddr2');
+  await host.run(ADD);
+  await host.act('start', elsewhere);
+  assert.deepEqual(await host.act('stop', elsewhere), []);
+});
+
 testInside('a lost address is a hint only on a link that is up and configured', async host => {
   await host.run(ADD);
   host.watches.watch(address);

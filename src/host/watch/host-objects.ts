@@ -73,6 +73,9 @@ function decodeAddress(pointer: unknown): Buffer | undefined {
 const formatAddress = (bytes: Buffer): string =>
   bytes.length === 4 ? bytes.join('.') : normalizeName(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
 
+export const countBits = (mask: Buffer): number =>
+  mask.reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0);
+
 const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
   bytes?.length === of.bytes?.length &&
   of.mask?.every((bits, i) => (((bytes?.[i] ?? 0) ^ (of.bytes?.[i] ?? 0)) & bits) === 0) === true;
@@ -125,6 +128,9 @@ export function selectNamed(objects: readonly HostObject[], { parameters }: Serv
 /** The addresses and mounts that exist now. The instances of a unique clone can share one, which only the last stop removes. */
 export function listNamedObjects(service: Service): readonly HostObject[] {
   if (stripInstanceNumber(service.resource) !== service.resource) return [];
+  // The address is in another namespace, so an equal one here is the host's.
+  if (service.parameters.network_namespace) return [];
+
   const names = [...listNamedThings(service.parameters)];
   const addresses = names.some(name => isIP(name) !== 0) ? readNetwork().addresses : [];
   return selectNamed(
@@ -155,10 +161,15 @@ export const readManagedName = ({ parameters: { ip, ipv6addr, directory } }: Ser
 /** The objects that the usual agent would have added for these parameters. */
 export function listManagedObjects(service: Service): readonly HostObject[] {
   if (!isObjectAgent(service)) return [];
-  const { nic } = service.parameters;
+  const { nic, cidr_netmask: netmask = '' } = service.parameters;
   const name = readManagedName(service);
-  const named = listNamedObjects(service).filter(object => object.name === name);
-  if (!isAddressAgent(service)) return named;
+  const sameName = listNamedObjects(service).filter(object => object.name === name);
+  if (!isAddressAgent(service)) return sameName;
+
+  // With another prefix, it is an address of the host or of another resource.
+  const hasPrefix = ({ mask }: HostObject): boolean =>
+    !/^\d+$/.test(netmask) || (mask !== undefined && countBits(mask) === Number(netmask));
+  const named = sameName.filter(hasPrefix);
   if (nic) return named.filter(({ link }) => link === nic.replace(/:.*/, ''));
   // The agent chooses the link into that network. Servers behind a load balancer also have the address on `lo` or `dummy0`.
   const { addresses } = readNetwork();

@@ -2,12 +2,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Log } from '../log.ts';
-import { readNetwork } from './host-objects.ts';
+import { countBits, readNetwork } from './host-objects.ts';
 
 const TIMEOUT_MS = 2000;
-
-const countBits = (mask: Buffer): number =>
-  mask.reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0);
 
 /** `keys`: see `HostObject`. A failure is only logged: the address then stays a part of its service. */
 export async function deleteAddresses(keys: readonly string[], log: Log['write']): Promise<void> {

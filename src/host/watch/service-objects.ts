@@ -5,9 +5,11 @@
  * 2. Without such a record, as after a start by hand, only the usual agents have one, and only if there is no choice.
  * 3. `IPaddr2` takes over an address that it finds on its link, and removes it at the stop.
  * 4. A mount that the failed stop command of a unit has left stays its own: `systemctl reset-failed` deletes the evidence.
+ * 5. A link can have one address with two prefixes. Their key is the same, so neither is the service's own.
  */
 import type { Service } from '../../core/daemons/contract.ts';
 import {
+  type HostObject,
   isAddressAgent,
   listManagedObjects,
   listNamedObjects,
@@ -19,6 +21,10 @@ import type { ServiceRecords } from './service-records.ts';
 const listKeys = (objects: readonly { readonly key: string }[]): readonly string[] => [
   ...new Set(objects.map(({ key }) => key)),
 ];
+
+/** Invariant 5. Otherwise the repeated stop would delete an address of the host, or of another resource. */
+const isAmbiguous = (key: string, objects: readonly HostObject[]): boolean =>
+  objects.filter(object => object.key === key && object.link !== undefined).length > 1;
 
 export class ServiceObjects {
   readonly #records: ServiceRecords;
@@ -48,8 +54,9 @@ export class ServiceObjects {
 
   /** After a start that has succeeded, the only copy of the address is the one that the agent serves. */
   recordSuccess(service: Service): void {
-    const objects = isAddressAgent(service) ? listKeys(listNamedObjects(service)) : [];
-    if (objects.length === 1) this.#records.update(service.resource, { objects, foreignObjects: [] });
+    const copies = isAddressAgent(service) ? listNamedObjects(service) : [];
+    if (copies.length === 1)
+      this.#records.update(service.resource, { objects: listKeys(copies), foreignObjects: [] });
   }
 
   /** The stop will remove one of several candidates. That must not make the other one the service's own. */
@@ -75,8 +82,11 @@ export class ServiceObjects {
   /** The keys of the objects that exist. */
   list(service: Service): readonly string[] {
     const { objects, foreignObjects } = this.#records.get(service.resource);
-    if (objects.length > 0) return listKeys(listNamedObjects(service)).filter(key => objects.includes(key));
-    const candidates = listKeys(listManagedObjects(service)).filter(key => !foreignObjects.includes(key));
+    const named = listNamedObjects(service);
+    const mayBeOwn = (key: string): boolean => !foreignObjects.includes(key) && !isAmbiguous(key, named);
+    if (objects.length > 0) return listKeys(named).filter(key => objects.includes(key) && mayBeOwn(key));
+
+    const candidates = listKeys(listManagedObjects(service)).filter(mayBeOwn);
     return candidates.length === 1 ? candidates : [];
   }
 }

@@ -91,7 +91,7 @@ ask_text() {
 
 ask_mounts() { print_file /proc/self/mounts; }
 
-# The root of the key for digests, as 0.6.0 derives it.
+# The root of the key for digests. All nodes must derive the same one.
 ask_key() { [ ! -s /etc/corosync/authkey ] || echo node-check | cat /etc/corosync/authkey - | sha256sum; }
 
 # WORD...: the arguments of busctl. A guest can have no systemd at all.
@@ -137,14 +137,6 @@ ask_folder() {
   done
   unset IFS
   find "$folder" -xdev -mindepth 1 "$@" -printf '%y %C@ %s %m %u:%g\0%P\0%l\0' | head -z -n $((3 * limit))
-}
-
-# KEY NAME FILE SIZE [whole]: the digest that 0.6.0 compares
-ask_old_digest() {
-  {
-    printf '%s\n' "$1" "$2" "$4"
-    [ -z "$5" ] || cat "$3"
-  } | sha256sum
 }
 
 # ACCOUNT GROUP TEST...: `passed TEST` or `failed TEST`. A test is `x` or `r`, and a path with its links, because the folder of a link can be closed.

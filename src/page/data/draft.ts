@@ -148,12 +148,12 @@ export const proposeDifferences = (differences: readonly Difference[]): void =>
 export const commitDraft = (
   { text, steps, version, postponed }: Draft,
   plan: Plan,
-  reason: string,
+  { reason = '', isForced = false } = {},
 ): Promise<void> =>
   enqueue(async () => {
     const events = await backend.request<readonly JournalEntry[]>('GET history').catch(() => []);
     const { provisional } = await backend.request<{ provisional?: string }>('POST changes', {
-      query: { token: plan.token, reason },
+      query: { token: plan.token, reason, ...(isForced && { force: '' }) },
       body: { text, steps },
       version,
     });

@@ -14,7 +14,7 @@ import { formatRevision } from '../parts/revision.ts';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import type { DraftPlan } from './draft.tsx';
-import { listOtherWarnings } from './risks.tsx';
+import { isRefused } from './risks.tsx';
 
 interface FooterProps extends PageProps, DraftPlan {
   readonly draft: Draft;
@@ -25,13 +25,16 @@ export function Footer(props: FooterProps): ReactNode {
   const { draft, plan, dangers, isChecked, overview, planAgain } = props;
   const [reason, setReason] = useState('');
   const [isBusy, setBusy] = useState(false);
-  const obstacle = findObstacle(props);
-  const warnings = listOtherWarnings(plan).length;
+  // The override ends with its plan: the next edit can add another refusal.
+  const [forcedToken, setForcedToken] = useState<string>();
+  const isForced = isRefused(plan) && forcedToken === plan?.token;
+  const obstacle = findObstacle(props, { isForced });
+  const warnings = plan?.warnings.length ?? 0;
   const needsAttention = warnings + (plan?.interruptions.length ?? 0) > 0;
   const commit = (checked: Plan): void => {
     setBusy(true);
     showFailure(
-      commitDraft(draft, checked, reason).finally(() => {
+      commitDraft(draft, checked, { reason, isForced }).finally(() => {
         setBusy(false);
         planAgain();
       }),
@@ -62,6 +65,16 @@ export function Footer(props: FooterProps): ReactNode {
         value={reason}
         onChange={({ target }) => setReason(target.value)}
       />
+      {isRefused(plan) && (
+        <label>
+          <input
+            type="checkbox"
+            checked={isForced}
+            onChange={({ target }) => setForcedToken(target.checked ? plan?.token : undefined)}
+          />{' '}
+          Override the refusal
+        </label>
+      )}
       <Button kind="plain" onClick={() => draftStore.set(null)}>
         Discard
       </Button>
@@ -84,9 +97,13 @@ export function Footer(props: FooterProps): ReactNode {
   );
 }
 
-function findObstacle({ draft, plan, error }: FooterProps): string | undefined {
+function findObstacle(
+  { draft, plan, error }: FooterProps,
+  { isForced }: { readonly isForced: boolean },
+): string | undefined {
   if (draft.conflicts.length > 0) return 'Decide the conflicts first';
-  return plan !== undefined && plan.problems.length > 0 ? 'The draft has errors' : error;
+  if (plan !== undefined && plan.problems.length > 0) return 'The draft has errors';
+  return isRefused(plan) && !isForced ? 'The change is refused' : error;
 }
 
 /** The button names its effect. */

@@ -22,7 +22,6 @@ import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import { PlanWaterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
-import { listOtherWarnings } from './risks.tsx';
 
 export function Figures({ interruptions, effects, uncertainties }: Plan): ReactNode {
   const starts = listNewStarts(effects);
@@ -152,7 +151,7 @@ export function Checks({ plan, change, dangers, isChecked, error }: DraftPlan): 
     plan?.differences.some(({ after }) => after.startsWith('primitive'));
   const errors = [...(plan?.problems.map(formatProblem) ?? []), ...(error === undefined ? [] : [error])];
   const warnings = [
-    ...listOtherWarnings(plan).map(formatProblem),
+    ...(plan?.warnings.map(formatProblem) ?? []),
     ...(plan?.uncertainties.map(({ text }) => text) ?? []),
   ];
   const showsState = errors.length === 0 && !(isChecked && dangers.length > 0);

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
-import { dropIntended, repeatAsWarnings } from '../../planning/risks/risk.ts';
+import { dropIntended, listRefusals } from '../../planning/risks/risk.ts';
 import type { Draft } from '../data/draft.ts';
 import { Sheet } from '../parts/controls.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
@@ -18,11 +18,7 @@ export function listDangers({ origin }: Draft, plan: Plan | undefined): readonly
   return [...new Set([...(origin?.warnings ?? []), ...risks.map(({ message }) => message)])];
 }
 
-/** The server repeats the risks among the warnings. */
-export const listOtherWarnings = (plan: Plan | undefined): Plan['warnings'] =>
-  plan?.warnings.filter(
-    ({ message }) => !repeatAsWarnings(plan.risks).some(risk => risk.message === message),
-  ) ?? [];
+export const isRefused = (plan: Plan | undefined): boolean => listRefusals(plan?.risks ?? []).length > 0;
 
 /** An id at the beginning keeps its spelling. */
 const toSentence = (text: string): string =>
@@ -42,7 +38,7 @@ export function Risks({
 }): ReactNode {
   const interrupted = formatNames(plan.interruptions.map(({ resource }) => resource));
   return (
-    <Sheet title="Risks">
+    <Sheet title="Risks" hint={isRefused(plan) ? 'the change is refused' : undefined}>
       <ul className="problems">
         {dangers.slice(0, MAX_SHOWN).map(text => (
           <li key={text} className="failed">

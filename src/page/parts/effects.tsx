@@ -19,12 +19,12 @@ export const Effects = ({ effects }: { readonly effects: readonly Effect[] }): R
         Nothing is started, stopped or moved.
       </li>
     )}
-    {effects.map(({ text, reason, cause, isInterruption, isDueAnyway }) => (
+    {effects.map(({ text, reason, isInterruption, isDueAnyway }) => (
       <li key={text}>
         <StateSymbol name={isInterruption ? 'attention' : 'running'} />
         <span>
           {text}
-          {reason !== '' && <small> – {cause ?? describeFencingReason(reason)}</small>}
+          {reason !== '' && <small> – {describeFencingReason(reason)}</small>}
           {isDueAnyway && <small> – due without this change, too</small>}
         </span>
       </li>

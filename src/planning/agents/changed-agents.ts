@@ -7,21 +7,26 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
 import type { Risk } from '../risks/risk.ts';
+import { type Inspection, listInspections } from './candidates.ts';
 import { type FirstStart, findFirstStarts } from './first-start.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
+import { listShortenedStops, type UnitStop } from './short-stops.ts';
 
 export interface ChangedPrimitive {
   readonly primitive: Primitive;
   /** Absent for a new one. */
   readonly old: Primitive | undefined;
-  /** It runs, and gets new parameters or another OCF agent. */
-  readonly needsValidation: boolean;
+  /** A node on which it runs, if it gets new parameters or another OCF agent. */
+  readonly activeNode: string | undefined;
   /** The first start of a new primitive that its agent can judge. */
   readonly firstStart: FirstStart | undefined;
 }
 
 export interface AgentChanges {
   readonly primitives: readonly ChangedPrimitive[];
+  /** The units that are new, or that get a shorter stop timeout. */
+  readonly stops: readonly UnitStop[];
+  readonly inspections: readonly Inspection[];
   /** The alerts with an agent that no alert had before. */
   readonly alerts: readonly { readonly id: string; readonly path: string }[];
 }
@@ -35,16 +40,26 @@ export const selectValidations = (
   primitives: readonly ChangedPrimitive[],
   { isRoot }: { readonly isRoot: boolean },
 ): readonly ChangedPrimitive[] => [
-  ...primitives.filter(({ needsValidation }) => needsValidation).slice(0, MAX_VALIDATIONS),
+  ...primitives.filter(({ activeNode }) => activeNode !== undefined).slice(0, MAX_VALIDATIONS),
   ...primitives
     .filter(({ firstStart }) => firstStart && (isRoot || !firstStart.needsRoot))
     .slice(0, MAX_NEW_VALIDATIONS),
 ];
 
-export const listAgentChanges = (input: ScheduleInput, changed: XmlElement): AgentChanges => ({
-  primitives: listChangedPrimitives(input, changed),
-  alerts: listNewAlertAgents(input.cib, changed),
-});
+export function listAgentChanges(input: ScheduleInput, changed: XmlElement): AgentChanges {
+  const primitives = listChangedPrimitives(input, changed);
+  const isInspected = primitives.some(
+    ({ primitive, old }) => describeAgent(primitive) !== (old && describeAgent(old)),
+  );
+  return {
+    primitives,
+    stops: listShortenedStops(input, changed),
+    inspections: isInspected ? listInspections(input, changed) : [],
+    alerts: listNewAlertAgents(input.cib, changed),
+  };
+}
+
+const describeAgent = ({ agent, values }: Primitive): string => JSON.stringify([agent, values]);
 
 function listChangedPrimitives(input: ScheduleInput, after: XmlElement): readonly ChangedPrimitive[] {
   if (sectionOf(input.cib, 'resources') === sectionOf(after, 'resources')) return [];
@@ -54,21 +69,25 @@ function listChangedPrimitives(input: ScheduleInput, after: XmlElement): readonl
   );
   const hasOld = changed.some(({ id }) => oldById.has(id));
   const nodes = hasOld ? readClusterStatus(input).nodes : [];
-  const active = new Set(
-    nodes.flatMap(node => node.activeResources.map(({ id }) => stripInstanceNumber(id))),
+  const active = new Map(
+    nodes.flatMap(node =>
+      node.activeResources.map(({ id }) => [stripInstanceNumber(id), node.name] as const),
+    ),
   );
-  const describe = ({ agent, values }: Primitive): string => JSON.stringify([agent, values]);
   const firstStarts = findFirstStarts(
     { ...input, cib: after },
     changed.filter(({ id }) => !oldById.has(id)),
   );
   return changed.map(primitive => {
     const old = oldById.get(primitive.id);
-    const isRestarted = old !== undefined && active.has(old.id) && describe(old) !== describe(primitive);
+    const needsValidation =
+      old !== undefined &&
+      describeAgent(old) !== describeAgent(primitive) &&
+      primitive.agent.standard === 'ocf';
     return {
       primitive,
       old,
-      needsValidation: isRestarted && primitive.agent.standard === 'ocf',
+      activeNode: needsValidation ? active.get(primitive.id) : undefined,
       firstStart: firstStarts.get(primitive.id),
     };
   });
@@ -87,10 +106,17 @@ function listNewAlertAgents(before: XmlElement, after: XmlElement): AgentChanges
 export const describeMissingAlertAgent = (path: string): string =>
   `the alert agent ${path} is not an executable file on this host`;
 
-export function createRejection({ primitive: { id, values }, old }: ChangedPrimitive, output: string): Risk {
+/** `node`: the rejection is that of the node on which the resource runs or would start, and so refuses the change. */
+export function createRejection(
+  { primitive: { id, values }, old }: ChangedPrimitive,
+  output: string,
+  node?: string,
+): Risk {
+  const agent = node === undefined ? 'its agent' : `on ${node}, its agent`;
   const danger =
     old === undefined
-      ? 'is new, and may fail to start and to stop, which gets its node fenced: its agent rejects the parameters'
-      : 'is running, and may not start again: its agent rejects the new parameters';
-  return { kind: 'rejection', object: id, message: `${id} ${danger}:\n${hideInOutput(output, values)}` };
+      ? `is new, and may fail to start and to stop, which gets its node fenced: ${agent} rejects the parameters`
+      : `is running, and may not start again: ${agent} rejects the new parameters`;
+  const message = `${id} ${danger}:\n${hideInOutput(output, values)}`;
+  return { kind: 'rejection', object: id, message, ...(node !== undefined && { isRefused: true }) };
 }

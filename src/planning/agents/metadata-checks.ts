@@ -139,7 +139,7 @@ function findShortTimeouts(primitive: Primitive, metadata: XmlElement): readonly
   return [createWarning(`${TIMEOUT_ADVICE} ${[...new Set(phrases)].join('; that ')}; ${advice}`)];
 }
 
-const isForPromoted = (operation: XmlElement): boolean =>
+export const isForPromoted = (operation: XmlElement): boolean =>
   /^(Promoted|Master)$/.test(attribute(operation, 'role') ?? '');
 
 export function findAdvisedTimeout(metadata: XmlElement, operation: XmlElement): string | undefined {

@@ -23,7 +23,7 @@ export interface Primitive {
 
 export const getName = (element: XmlElement): string => attribute(element, 'name') ?? '';
 
-const DEFAULT_TIMEOUT = '20s';
+export const DEFAULT_TIMEOUT = '20s';
 
 export function listPrimitives(cib: XmlElement): readonly Primitive[] {
   const resources = sectionOf(cib, 'resources');

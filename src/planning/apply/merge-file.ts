@@ -1,5 +1,6 @@
 /** The configuration after the application of a file, and the file of a configuration. */
 
+import { LIMIT_ROLE } from '../../core/cib/access/permissions.ts';
 import { assignIds, createUniqueId, hasUniqueId } from '../../core/crm-language/assign-ids.ts';
 import { alignOtherSets, withStoredNames } from '../../core/crm-language/edit/option-names.ts';
 import {
@@ -106,6 +107,9 @@ const isShared = (kind: ObjectKind): boolean =>
   isAttributeSet(kind) || kind === 'node' || kind === 'fencing_topology';
 
 function dropObject({ table, record }: Merge, object: CrmObject): void {
+  // Each monitoring account would get all rights. The result names the role among the kept objects.
+  if (object.kind === 'role' && object.id === LIMIT_ROLE) return;
+
   const paths = record.get(getObjectKey(object)) ?? [];
   const element = dropParts(toSpot(object), spot => paths.includes(getRecordedPath(spot)), new Set());
   const isClusterNode = object.kind === 'node' && attribute(element, 'type') !== 'remote';

@@ -11,7 +11,7 @@ import { mapElements } from '../../core/crm-language/references.ts';
 import { isAgentConstraint, isAgentNote, isDaemonNote } from '../../core/model/agent-notes.ts';
 import { isCommandId } from '../../core/model/command-ids.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
-import { hideEmbedded } from '../../core/model/secrets.ts';
+import { hideEmbedded, hideRecipient } from '../../core/model/secrets.ts';
 import {
   attribute,
   attributePairs,
@@ -24,6 +24,7 @@ import {
   type XmlElement,
 } from '../../core/xml/element.ts';
 import { isTemporaryObject } from '../procedures/holds.ts';
+import { isToken } from '../risks/access.ts';
 import { getStateSet, hasNotes, isSwitch } from '../risks/state.ts';
 
 /** An element of an object. */
@@ -124,8 +125,7 @@ export function isNoteSpot(spot: Spot): boolean {
 
 /** Moves, bans, procedures, the constraint of DRBD, and the tokens of the API: a file must not bring a revoked one back. */
 export function isStateObject({ kind, id, element }: CrmObject): boolean {
-  if (kind === 'role')
-    return id.startsWith('token-') && /sha256:\w+$/.test(attribute(element, 'description') ?? '');
+  if (isToken({ kind, id, element })) return true;
   return (kind === 'location' || kind === 'property') && (isCommandId(id) || isAgentConstraint(id));
 }
 
@@ -168,8 +168,11 @@ export const hasParts = (parent: XmlElement): boolean =>
   parent.children.some(element => nameChild(parent, element) !== undefined);
 
 /** `params ip of web` */
-export const describePath = ({ kind, id }: CrmObject, path: string): string =>
-  `${(kind === 'node' ? path.replace(/^params\//, '') : path).replace(/(?<!:\/?)\/\.?|^\./g, ' ').trim()} of ${id}`;
+export function describePath({ kind, id }: CrmObject, path: string): string {
+  if (kind === 'alert' && hideRecipient(path) !== path) return `${hideRecipient(path)} of ${id}`;
+  const name = kind === 'node' ? path.replace(/^params\//, '') : path;
+  return `${name.replace(/(?<!:\/?)\/\.?|^\./g, ' ').trim()} of ${id}`;
+}
 
 export function replaceParts(
   parent: XmlElement,

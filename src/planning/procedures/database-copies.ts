@@ -20,8 +20,8 @@ export interface Copy {
   readonly pgdata: string;
   readonly role: 'stopped' | 'standby' | 'primary';
   readonly hasData: boolean;
-  readonly position: Position | undefined;
-  readonly mark: Mark | undefined;
+  readonly position?: Position | undefined;
+  readonly mark?: Mark | undefined;
   readonly problems: readonly string[];
   readonly isManual?: boolean;
   readonly hasLostTablespace?: boolean;

@@ -138,7 +138,7 @@ export function withdrawStops(
   if (request.stopped.length > 0) return writeChange(input, withoutOverrides(input.cib, 'target-role', key));
   if (isBusy(schedule(input), request.affected))
     return waitFor(`the start of ${formatList(request.affected)}`);
-  // The DC ends the request: the CIB can lack an action that has just begun. That of an older release does not.
+  // The DC ends the request: the CIB can lack an action that has just begun. This client does so only if the DC has not in time.
   return (
     waitAtMost(past, 'the DC', DC_PATIENCE_MS) ?? writeChange(input, withoutDeletionRequests(input.cib, key))
   );

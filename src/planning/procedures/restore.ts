@@ -19,6 +19,7 @@ import {
   type XmlElement,
 } from '../../core/xml/element.ts';
 import { getConfiguration } from '../change.ts';
+import { keepAccess } from '../risks/access.ts';
 import { isTemporaryObject } from './holds.ts';
 
 /** On a running cluster, these belong to the work that is going on, or to the present settings of sbd. */
@@ -28,6 +29,8 @@ export interface Restored {
   readonly cib: XmlElement;
   /** `redis_REPL_INFO`, `standby of node2`: the values that differ from the backup afterwards. */
   readonly kept: readonly string[];
+  /** On the tokens and the limit of haclient, which stay, too. */
+  readonly warnings: readonly string[];
 }
 
 export const hasResources = (cib: XmlElement): boolean =>
@@ -89,7 +92,8 @@ export function restoreConfiguration(cib: XmlElement, backup: XmlElement): Resto
       isPassing(entry) && (entry.kind === 'property' || ids.has(attribute(entry.element, 'rsc') ?? '')),
   );
   const restored = replaceEntries(cib, [...merged, ...others.map(dropRestartRequests), ...passing]);
-  return { cib: reuseEqualBranches(cib, restored), kept: [...kept] };
+  const access = keepAccess(cib, restored);
+  return { cib: reuseEqualBranches(cib, access.cib), kept: [...kept], warnings: access.warnings };
 }
 
 const dropRestartRequests = (entry: Entry): Entry =>

@@ -10,6 +10,8 @@ export interface SwitchoverRequest {
   readonly resource: string;
   /** Default: the node that the cluster would choose. */
   readonly node?: string | undefined;
+  /** The target may have a stray copy of a unit, which the start there then stops. */
+  readonly isForced?: boolean;
 }
 
 export interface DrainRequest {

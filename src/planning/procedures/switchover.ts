@@ -21,6 +21,7 @@ import {
 import { createBan, createPreference, listLocations, readPreferredNode, replaceLocations } from './holds.ts';
 import { findNodeOf, findReason, lookAhead } from './outlook.ts';
 import { applyStage, type Beginning, isHoldOf, type Stage, type SwitchoverRequest } from './stage.ts';
+import { describeStrayCopy } from './stray-copies.ts';
 
 interface Situation {
   readonly input: ScheduleInput;
@@ -47,7 +48,9 @@ export function beginSwitchover(
   const refusals: string[] = [];
   for (const node of targets) {
     const stages = node === service.node ? [] : createStages(situation, node);
+    const stray = request.isForced ? undefined : describeStrayCopy(present.status, service, node);
     if (isExpectedFailure(stages)) refusals.push(stages.message);
+    else if (stray !== undefined) refusals.push(stray);
     else return { request: { kind: 'switchover', resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };

@@ -25,6 +25,7 @@ import {
 } from '../../core/xml/element.ts';
 import { listChangedObjects } from '../intents.ts';
 import { formatNames } from '../names.ts';
+import { keepTokens } from '../risks/access.ts';
 import { hideSecrets } from '../secrets.ts';
 import type { Difference } from '../statements.ts';
 import { isTemporaryObject } from './holds.ts';
@@ -130,13 +131,16 @@ export function undoDifferences(
     else if (!isSameElement(reverted, present)) statements.push(reverted);
   }
   if (conflicts.length > 0) return failWith(`a later change has changed ${conflicts.join(', ')}, too`);
-  const result = applyReversal(cib, statements, deleted);
-  if (isExpectedFailure(result) || areExact || !hasHiddenValues(differences)) return result;
+  const reversal = applyReversal(cib, statements, deleted);
+  if (isExpectedFailure(reversal)) return reversal;
+
+  const result = keepTokens(cib, reversal.cib);
+  if (areExact || !hasHiddenValues(differences)) return result.warnings.length > 0 ? result : reversal;
   const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
   const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)
     ? failWith('the change has set a password, and the record of events has no passwords')
-    : { ...result, warnings: ids.length === 0 ? [] : [warning] };
+    : { ...result, warnings: [...result.warnings, ...(ids.length === 0 ? [] : [warning])] };
 }
 
 function applyReversal(

@@ -10,7 +10,6 @@ import { createCib } from '../../playground/example.ts';
 import { Planner } from '../planner.ts';
 import { judgeChange } from './check.ts';
 import { keepAgentNotes } from './keep-notes.ts';
-import { repeatAsWarnings } from './risk.ts';
 
 const now = Date.UTC(2030, 0, 1);
 const BASE = `node 1: ash; node 2: elm; primitive power stonith:fence_apc; primitive disk ocf:heartbeat:Filesystem
@@ -261,7 +260,7 @@ test('the plan of an undo warns of a kept password, and of a deleted ticket cons
   assert.match(account.warnings[0].message, /passwords of mail stay/);
   const ticket = await planUndoOf('rsc_ticket guard east: mail');
   assert.equal(ticket.risks[0].kind, 'protection');
-  assert.match(ticket.warnings[0].message, /two sites/);
+  assert.match(ticket.risks[0].message, /two sites/);
 });
 
 const listMessages = (cib, changed, circumstances = {}) =>
@@ -300,10 +299,6 @@ test('the sentence of a risk names the loss', () => {
     interruptions: [{ resource: 'db', durationMs: null }],
   });
   assert.match(text, /tie db to the storage disk.*\nthis ends a move of db.*\nthis stops db$/);
-  assert.equal(
-    repeatAsWarnings([{ kind: 'rejection', object: 'db', message: 'db runs:\nno' }])[0].message,
-    'it runs: no',
-  );
 });
 
 test('the revocation of a ticket of booth is a risk for the other site', () => {

@@ -15,8 +15,12 @@ import { findTickets } from '../../core/status/tickets.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { getConfiguration } from '../change.ts';
 import type { Step, Verb } from '../steps.ts';
+import { listLiftedLimit } from './access.ts';
+import { listUnfitTimeouts } from './advised-timeouts.ts';
 import { compareConfigurations } from './comparison.ts';
+import { judgeConfirmation } from './confirmations.ts';
 import { listEscapedStates } from './effective-state.ts';
+import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
 import type { Outlook } from './new-findings.ts';
 import { listLostProtections } from './protections.ts';
@@ -52,10 +56,13 @@ export function judgeChange(
     const comparison = compareConfigurations(input, changed);
     const ended = listEndedStates(comparison);
     warnings = [...listWarnings(comparison), ...listIdleMoves({ ...input, cib: changed }, steps)];
+    risks.unshift(...listHarms(comparison));
     risks.push(
       // On paper a fenced node never returns, so the outlook would have too few nodes.
       ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
       ...listUnwatchedPrimaries(input, comparison),
+      ...listUnfitTimeouts(comparison),
+      ...listLiftedLimit(input.cib, changed),
       ...listRewoundNotes(comparison),
       ...ended,
       ...listEscapedStates(comparison, ended),
@@ -102,11 +109,10 @@ function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly S
       const advice = booth ? `; "${booth.join(' ')}" checks that` : '';
       return { object: ticket, message: `${formatDataRisk({ kind: 'ticket', ticket })}${advice}` };
     });
-  const confirmations = listSubjects('confirm').map(node => ({
-    object: node,
-    message: formatDataRisk({ kind: 'confirmation', node }),
-  }));
-  return [...grants, ...confirmations].map(risk => ({ kind: 'protection', ...risk }));
+  return [
+    ...grants.map((risk): Risk => ({ kind: 'protection', ...risk })),
+    ...listSubjects('confirm').map(node => judgeConfirmation(input.cib, node)),
+  ];
 }
 
 /** booth also revokes a ticket that another site has, and the schedule of this site does not show that. */

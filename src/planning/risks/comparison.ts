@@ -1,6 +1,7 @@
 /** Two configurations, as the checks of a change read them. */
 
 import { type NodeCheck, readNodeChecks } from '../../core/cib/node-checks.ts';
+import type { Flaw } from '../../core/health/settings.ts';
 import { indexResources, listPrimitiveIds } from '../../core/health/ties.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -39,4 +40,16 @@ export function compareConfigurations({ cib, now }: ScheduleInput, changed: XmlE
     isInUse: hasHistory(cib),
     remains: resource => listPrimitiveIds(before, resource).some(id => indexResources(after).has(id)),
   };
+}
+
+/** The flaws that the change adds. Lists the earlier flaws only if there is a later one, because that can take a run of the scheduler. */
+export function listNew<Found extends Flaw>(
+  { before, after }: Comparison,
+  list: (status: ClusterStatus) => readonly Found[],
+): readonly Found[] {
+  const identify = ({ object, message }: Flaw): string => `${object} ${message}`;
+
+  const flaws = list(after);
+  const old = new Set(flaws.length === 0 ? [] : list(before).map(identify));
+  return flaws.filter(flaw => !old.has(identify(flaw)));
 }

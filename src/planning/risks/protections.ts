@@ -2,6 +2,8 @@
 
 import { getContentKey } from '../../core/crm-language/assign-ids.ts';
 import type { CrmObject } from '../../core/crm-language/objects.ts';
+import { isAddress } from '../../core/health/addresses.ts';
+import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import {
   findTicketDependents,
   getPrimitiveId,
@@ -84,11 +86,21 @@ function listLostTies({ before, after, remains }: Comparison, kind: Tie['kind'])
           id === data
             ? `the storage ${id}; without that, a service can run without its data, or damage it`
             : `the primary of ${id}; without that, a service can use a replica instead`;
-        return ids.length === 0
-          ? []
-          : { object, message: `${object} would no longer tie ${formatNames(ids)} to ${danger}` };
+        if (ids.length === 0) return [];
+
+        const message = `${object} would no longer tie ${formatNames(ids)} to ${danger}`;
+        const writers = id === data ? ids.filter(other => mayWriteData(after, other)) : [];
+        if (writers.length === 0) return { object, message };
+        const remedy = `"crm --wait resource stop ${writers.join(' ')}" stops it first`;
+        return { object, message: `${message}; ${remedy}`, isRefused: true as const };
       }),
     );
+}
+
+/** Whether the cluster would run the resource, and it can use a disk. */
+function mayWriteData(status: ClusterStatus, id: string): boolean {
+  const resource = indexResources(status).get(id);
+  return resource !== undefined && !isAddress(resource) && !isStoppedOnPurpose(resource);
 }
 
 /** Rules on the connectivity, and the constraint of DRBD. */
@@ -104,6 +116,10 @@ function listLostLocations({ before, objects, remains }: Comparison): readonly L
   const { cluster } = schedule({ cib: before.cib, now: before.now });
   return lost.flatMap(({ id }) => {
     const risk = findDataRisk(cluster, { kind: 'delete-constraint', constraint: id });
-    return risk === undefined ? [] : { object: id, message: formatDataRisk(risk) };
+    if (risk === undefined) return [];
+    if (risk.kind !== 'outdated-replica') return { object: id, message: formatDataRisk(risk) };
+
+    const remedy = 'DRBD deletes it when that replica has caught up, which "drbdadm status" shows';
+    return { object: id, message: `${formatDataRisk(risk)}; ${remedy}`, isRefused: true as const };
   });
 }

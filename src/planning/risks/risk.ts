@@ -4,6 +4,7 @@ import { formatBanId, formatPreferId } from '../../core/model/command-ids.ts';
 import type { Step, Verb } from '../steps.ts';
 
 export const RISK_KINDS = [
+  'harm',
   'protection',
   'agent-note',
   'rejection',
@@ -18,6 +19,8 @@ export interface Risk {
   readonly object: string;
   /** A sentence without its full stop, which names the object. */
   readonly message: string;
+  /** The shell, the API and the page refuse the change, unless it is forced. The message then ends with the remedy. */
+  readonly isRefused?: true;
 }
 
 const RELEASES: readonly Verb[] = [
@@ -47,11 +50,5 @@ export const dropIntended = (risks: readonly Risk[], steps: readonly Step[]): re
       ),
   );
 
-/** A client that was written for 0.3.0 reads only the warnings and the interruptions of a plan. */
-export const repeatAsWarnings = (risks: readonly Risk[]): readonly Omit<Risk, 'kind'>[] =>
-  risks
-    .filter(({ kind }) => kind !== 'interruption')
-    .map(({ kind, object, message }) => ({
-      object,
-      message: kind === 'rejection' ? message.replace(object, 'it').replace('\n', ' ') : message,
-    }));
+export const listRefusals = (risks: readonly Risk[]): readonly Risk[] =>
+  risks.filter(({ isRefused }) => isRefused);

@@ -5,6 +5,7 @@ import { load, startOnPaper } from '../../../test/support/clusters/paper-cluster
 import { instant } from '../../core/base/time.ts';
 import { NODE_PROBES } from '../../node-check/node-findings.ts';
 import { createPlan } from '../plan.ts';
+import { listRefusals } from './risk.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 const NODES = 'node 1: n1\nnode 2: n2\nprimitive power stonith:fence_apc\n';
@@ -20,22 +21,32 @@ const STOP = /^vip: 192.0.2.2 is the own address of n2; a stop there removes it,
 
 for (const [title, present, change, expected] of [
   ['a free address', '', FREE, /^$/],
-  ['the address of a node', '', OWN, /^vip: 192.0.2.2 is the own address of n2, .*free address$/],
-  ['a change to the address of a node', FREE, OWN, /own address of n2, /],
-  ['another spelling', '', address('vip', '2001:DB8:0::2'), /own address of n2, /],
-  ['a second resource', FREE, address('new', '192.0.2.9'), /^new: 192.0.2.9 is also the address of vip;.*$/],
+  ['the address of a node', '', OWN, /^refused: vip: 192.0.2.2 is the own address of n2, .*free address$/],
+  ['a change to the address of a node', FREE, OWN, /^refused: .*own address of n2, /],
+  ['another spelling', '', address('vip', '2001:DB8:0::2'), /^refused: .*own address of n2, /],
+  [
+    'a second resource',
+    FREE,
+    address('new', '192.0.2.9'),
+    /^refused: new: 192.0.2.9 is also the address of vip, .*$/,
+  ],
+  ['another namespace', FREE, address('new', '192.0.2.9 network_namespace=shop'), /^$/],
   ['an unrelated change', OWN, address('new', '192.0.2.9'), /^$/],
   ['the stop of a free address', FREE, `${FREE} meta target-role=Stopped`, /^$/],
   ["the stop of a node's address", OWN, `${OWN} meta target-role=Stopped`, STOP],
   ["the correction of a node's address", OWN, FREE, STOP],
   ["the deletion of a node's address", OWN, undefined, STOP],
 ] as const)
-  test(`the warnings for ${title}`, () => {
+  test(`the refusals and warnings for ${title}`, () => {
     const addresses = NODE_PROBES.linkAddresses.read(LINKS);
     const { cib } = withCheck(startOnPaper(NODES + present, now), 'n2', { addresses });
     const changed = change === undefined ? startOnPaper(NODES, now).cib : load(cib, change);
-    const { problems, warnings } = createPlan({ cib, now }, changed);
+    const { problems, warnings, risks } = createPlan({ cib, now }, changed);
 
     assert.deepEqual(problems, []);
-    assert.match(warnings.map(({ object, message }) => `${object}: ${message}`).join('\n'), expected);
+    const lines = [
+      ...listRefusals(risks).map(({ message }) => `refused: ${message}`),
+      ...warnings.map(({ object, message }) => `${object}: ${message}`),
+    ];
+    assert.match(lines.join('\n'), expected);
   });

@@ -1,22 +1,27 @@
-/** Address resources whose address has another owner. Another interface or namespace, or exclusive locations, can make that right. */
+/** Address resources whose address has another owner. */
 
 import { readServiceAddress } from '../../core/health/addresses.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { type Flaw, listServices } from '../../core/health/settings.ts';
 import { indexResources } from '../../core/health/ties.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import type { Comparison } from './comparison.ts';
+import { listNewClaims } from './shared-claims.ts';
 
 /** An IPv6 address has several spellings. The page has no `node:net`. */
 const normalize = (address: string): string =>
   URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;
 
-/** By the id of the resource. */
+/** By the id of the resource. A network namespace has addresses of its own. */
 const readAddresses = (status: ClusterStatus): ReadonlyMap<string, string> =>
   new Map(
     listServices(status).flatMap(([id, service]) => {
       const address = readServiceAddress(status, service);
-      return address ? [[id, normalize(address)]] : [];
+      if (!address) return [];
+
+      const namespace = readParameters(status, service, undefined).get('network_namespace');
+      return [[id, namespace ? `${normalize(address)} in ${namespace}` : normalize(address)]];
     }),
   );
 
@@ -29,26 +34,25 @@ function isWanted(status: ClusterStatus, id: string): boolean {
 }
 
 /** The agent takes over an address that it finds on a host, and removes it at the stop. */
-export function listTakenAddresses(comparison: Comparison): readonly Flaw[] {
-  const { before, after } = comparison;
-  const [earlier, later] = [readAddresses(before), readAddresses(after)];
-
-  const added = [...later].flatMap(([object, address]) => {
-    if (earlier.get(object) === address) return [];
-
+export const listTakenAddresses = (comparison: Comparison): readonly Flaw[] =>
+  listNewClaims(comparison, readAddresses).flatMap(({ object, claim: address, rival }) => {
     const node = findOwnerNode(comparison, address);
     if (node !== undefined) {
       const message = `${address} is the own address of ${node}, which can lose it and be fenced; choose a free address`;
       return { object, message };
     }
 
-    const [other] = [...later].find(([id, value]) => id !== object && value === address) ?? [];
-    if (other === undefined) return [];
-    const message = `${address} is also the address of ${other}; in one network, each disturbs the other`;
+    if (rival === undefined) return [];
+    const message = `${address} is also the address of ${rival}, and each would disturb the other; choose a free address`;
     return { object, message };
   });
 
-  const ended = [...earlier].flatMap(([object, address]) => {
+/** The stops of resources that have the address of a node. They end that mistake, so they are not refused. */
+export function listReleasedNodeAddresses(comparison: Comparison): readonly Flaw[] {
+  const { before, after } = comparison;
+  const later = readAddresses(after);
+
+  return [...readAddresses(before)].flatMap(([object, address]) => {
     const node = findOwnerNode(comparison, address);
     const remains = later.get(object) === address && isWanted(after, object);
     if (node === undefined || remains || !isWanted(before, object)) return [];
@@ -56,6 +60,4 @@ export function listTakenAddresses(comparison: Comparison): readonly Flaw[] {
     const message = `${address} is the own address of ${node}; a stop there removes it, and ${node} can be fenced`;
     return { object, message };
   });
-
-  return [...added, ...ended];
 }

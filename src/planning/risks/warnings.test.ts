@@ -8,16 +8,12 @@ import { createPlan } from '../plan.ts';
 const now = instant(Date.UTC(2030, 0, 1));
 const NODES =
   'node 1: n1\nnode 2: n2\nnode 3: n3\nprimitive power stonith:fence_apc\nrsc_defaults self-heal=true\n';
-const DISK = { device: '/dev/sdb', directory: '/srv', fstype: 'xfs' };
 
 const fill = (name: string, values = {}) =>
   fillNamedTemplate(name, { id: 'shop', ip: '192.0.2.9', ...values }).text;
 const formatShop = (values = {}) => fill('application', { unit: 'shop', ...values });
 
 const SHOP = formatShop();
-const SHOP_WITH_DISK = formatShop(DISK);
-const HEALED_SHOP = formatShop({ 'self-heal': 'true' });
-const HEALED_SHOP_WITH_DISK = formatShop({ ...DISK, 'self-heal': 'true' });
 const PROXY = fill('stateless', { unit: 'haproxy', 'check-url': 'http://127.0.0.1/' });
 const SITE = fill('nginx');
 const WATCH = fill('carrier', { id: 'cable', resource: 'shop' });
@@ -26,27 +22,8 @@ const PING = `primitive ping ocf:pacemaker:ping params host_list=a multiplier=50
 const HOME = 'location home shop inf: n1';
 const CABLE =
   /^home: it outweighs shop-carrier-preferred, so shop stays on a node that has lost its cable .*below 10000$/;
-const DATA = /^shop-unit: with self-heal=true, it can start while you repair the data on shop-files/;
 
 for (const [title, present, change, expected] of [
-  ['a recipe with a disk and self-heal', '', HEALED_SHOP_WITH_DISK, [DATA]],
-  ['self-heal for an application with a disk', SHOP_WITH_DISK, HEALED_SHOP_WITH_DISK, [DATA]],
-  ['a disk for an application with self-heal', HEALED_SHOP, HEALED_SHOP_WITH_DISK, [DATA]],
-  [
-    'self-heal on the group',
-    SHOP_WITH_DISK,
-    'group shop shop-files shop-ip shop-unit meta self-heal=true',
-    [/^shop-files: /, DATA],
-  ],
-  ['a disk with self-heal only as a default', '', SHOP_WITH_DISK, []],
-  ['self-heal without a disk', '', HEALED_SHOP, []],
-  [
-    'a later change of a cluster that has both',
-    HEALED_SHOP_WITH_DISK + HOME,
-    'location other power 5: n2',
-    [],
-  ],
-
   ['a location above the watch of the cable', SHOP, HOME, [CABLE]],
   ['one with the same score', SHOP, 'location home shop 10000: n1', [CABLE]],
   ['one below it', SHOP, 'location home shop 9000: n1', []],
@@ -84,5 +61,5 @@ for (const [title, present, change, expected] of [
     assert.deepEqual(plan.problems, []);
     assert.equal(warnings.length, expected.length, warnings.join('\n'));
     for (const [i, pattern] of expected.entries()) assert.match(warnings[i], pattern);
-    assert.doesNotMatch(plan.risks.map(({ message }) => message).join(), /outweighs|while you repair/);
+    assert.doesNotMatch(plan.risks.map(({ message }) => message).join(), /outweighs/);
   });

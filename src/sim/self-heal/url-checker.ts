@@ -100,7 +100,7 @@ export class UrlChecker extends Checker {
   #adoptListing(sender: NodeName, listing: ExecutorListing): void {
     for (const { node, verdicts = [], checks = [] } of [
       { ...listing, node: sender },
-      ...(listing.connections ?? []),
+      ...listing.connections,
     ]) {
       const formatPlace = (resource: string): string => `${this.#world.serviceOf(resource)} ${node}`;
       for (const [resource, { serves }] of verdicts) this.#verdicts.set(formatPlace(resource), serves);

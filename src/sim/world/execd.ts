@@ -1,16 +1,19 @@
 /** `pacemaker-execd` in virtual time: the one place where simulated clusters perform its effects. A subclass adds the agents. */
 
+import type { Shape } from '../../core/base/shape.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import * as executor from '../../core/daemons/executor/executor.ts';
 import type { LinkEffect } from '../../core/daemons/remote-link.ts';
-import type { ExecutorReply } from '../../core/messages/executor.ts';
+import { EXECUTOR_REPLY, EXECUTOR_REQUEST, type ExecutorReply } from '../../core/messages/executor.ts';
 import type { NodeTask, TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { Process, type Tracing } from '../base/process.ts';
 import type { SimHost } from './host.ts';
 
 /** Simulated agents print nothing, and simulated hosts have no systemd. */
-export const answerTask = ({ kind }: NodeTask): TaskAnswer =>
-  kind === 'log' ? { kind, lines: [], isCut: false } : { kind: 'done' };
+export function answerTask({ kind }: NodeTask): TaskAnswer {
+  if (kind === 'inspect') return { kind: 'inspected', harms: [] };
+  return kind === 'log' ? { kind, lines: [], isCut: false } : { kind: 'done' };
+}
 
 export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
 
@@ -26,6 +29,12 @@ interface Performer<Effect> {
 /** Fails for an effect that a cluster does not model. To drop it would hide a difference from a real host. */
 export function refuseEffect({ kind }: { readonly kind: string }): never {
   throw new Error(`this simulated cluster cannot perform the effect ${kind}`);
+}
+
+/** The socket of a real executor would refuse or drop this message. */
+function assertShape(message: { readonly kind: string }, shape: Shape<unknown>): void {
+  const problem = shape.check(message);
+  if (problem !== undefined) throw new Error(`invalid message of the executor: ${message.kind}${problem}`);
 }
 
 export abstract class Execd {
@@ -72,6 +81,7 @@ export abstract class Execd {
   }
 
   handle(event: ExecutorEvent): void {
+    if (event.kind === 'request') assertShape(event.request, EXECUTOR_REQUEST);
     this.process.handle(event);
   }
 
@@ -96,6 +106,7 @@ export abstract class Execd {
 
   readonly #performers: { readonly [Kind in ExecutorEffect['kind']]: (effect: Of<Kind>) => void } = {
     reply: ({ reply }) => {
+      assertShape(reply, EXECUTOR_REPLY);
       const client = this.#client;
       if (client !== undefined)
         this.#host.schedule(this.findReplyDelay(), () => client.receiveReply(reply, this));

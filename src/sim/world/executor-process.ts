@@ -84,9 +84,7 @@ export class ExecutorProcess extends Execd {
     const { world, member } = this.#node;
     world.notifyCheckers(checker => checker.executorReplied(member.name, reply));
     const kept =
-      reply.kind === 'listed'
-        ? [reply, ...(reply.connections ?? [])].flatMap(part => part.unacknowledged)
-        : [];
+      reply.kind === 'listed' ? [reply, ...reply.connections].flatMap(part => part.unacknowledged) : [];
     for (const result of reply.kind === 'result' ? [reply.result] : kept)
       world.notifyCheckers(checker =>
         checker.resultReported(nodeName(result.action.node ?? member.name), result),

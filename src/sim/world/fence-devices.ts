@@ -67,11 +67,13 @@ function outputOf(action: string, powerSwitches: PowerSwitches): { stdout: strin
   return { stdout: '' };
 }
 
+/** A device with `method=onoff` and the name of a listed agent gets a reboot as `off` and `on`: see `fencer/split-agents.ts`. */
 const FENCE_METADATA = `<?xml version="1.0"?>
 <resource-agent name="fence_sim" shortdesc="Power switch of a simulated node">
 <longdesc>Throws the power Power switch of a simulated node.</longdesc>
 <parameters>
 <parameter name="action" required="1"><content type="string" default="reboot"/></parameter>
+<parameter name="method" required="0"><content type="select" default="cycle"/></parameter>
 <parameter name="nodename" required="0"><content type="string"/></parameter>
 <parameter name="port" required="0"><content type="string"/></parameter>
 </parameters>

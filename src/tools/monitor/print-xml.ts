@@ -13,12 +13,19 @@ import { readSnapshot, type Snapshot } from './snapshot.ts';
 import { type StatusOptions, statusElements } from './status.ts';
 
 export function getStatusOptions(
-  { cib, fencing, daemonState }: Snapshot,
+  { cib, fencing, daemonState, stalledNode }: Snapshot,
   settings: Settings,
   readStatus = readClusterStatus,
 ): StatusOptions {
   const time = hostTime();
-  return { ...settings, status: readStatus({ cib, ...time }), now: time.now, fencing, daemonState };
+  return {
+    ...settings,
+    status: readStatus({ cib, ...time }),
+    now: time.now,
+    fencing,
+    daemonState,
+    stalledNode,
+  };
 }
 
 export const xmlTool: Tool<typeof definition.options> = {

@@ -5,6 +5,7 @@ import { type OpenResult, openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
+import { readStalledNode } from '../../core/messages/stalled-node.ts';
 import { type DaemonState, readDaemonState } from '../../core/report/status/daemon-state.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -17,6 +18,8 @@ export interface Snapshot {
   /** Whether the data is from a running cluster, not from a CIB file. */
   readonly isLive: boolean;
   readonly daemonState?: DaemonState | undefined;
+  /** See `Viewpoint`. */
+  readonly stalledNode?: string | undefined;
 }
 
 export interface SnapshotSource {
@@ -43,7 +46,13 @@ export async function requestSnapshot(
 
   if (cib === undefined) return undefined;
   const daemonState = isLive ? readDaemonState(controller) : undefined;
-  return { cib, fencing: readFencingHistory(history), isLive, daemonState };
+  return {
+    cib,
+    fencing: readFencingHistory(history),
+    isLive,
+    daemonState,
+    stalledNode: readStalledNode(controller),
+  };
 }
 
 /** Connects to the cluster, or opens the file in `CIB_file`. */

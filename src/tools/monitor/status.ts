@@ -60,6 +60,7 @@ export interface StatusOptions {
   /** Whether the text shows all events, not only the latest of equal ones. XML always has all. */
   readonly isFullFencingHistory: boolean;
   readonly daemonState?: SummaryOptions['daemonState'];
+  readonly stalledNode?: string | undefined;
 }
 
 const SUMMARY_PARTS: readonly SummaryPart[] = ['stack', 'dc', 'times', 'counts', 'options'];
@@ -142,10 +143,9 @@ function uncheckedOutline({ status, view }: StatusOptions): readonly Outline[] {
   return lines.length === 0 ? [] : [section('Not Checked', lines)];
 }
 
-function healthOutline({ status, fencing, judgeFailovers }: StatusOptions): readonly Outline[] {
-  const lines = createOverview(status, fencing, { failovers: judgeFailovers?.(status) }).problems.map(
-    ({ severity, text, details }) => `${severity}: ${text}. ${details}`.trim(),
-  );
+function healthOutline({ status, fencing, judgeFailovers, stalledNode }: StatusOptions): readonly Outline[] {
+  const { problems } = createOverview(status, fencing, { failovers: judgeFailovers?.(status), stalledNode });
+  const lines = problems.map(({ severity, text, details }) => `${severity}: ${text}. ${details}`.trim());
   return [section('Health', lines.length === 0 ? ['No problems'] : lines)];
 }
 

@@ -19,6 +19,20 @@ test('the journal loses all that the error line of a unit hides, and keeps the l
   assert.equal(files['journal.log'], formatJournal([...ofCluster, ...hidden]));
 });
 
+test('the key in the URL of a recipient is masked in the CIB, and in an old log', async context => {
+  const url = 'https://pager.example.org/integration/7c41e09b5a3d/enqueue';
+  const files = await maskFiles(context, {
+    'cib.xml': `<cib><alert id="pager"><recipient id="first" value="${url}"/></alert></cib>`,
+    'journal.log': formatJournal([`pacemaker-execd[5]: alert pager to ${url} printed: no key 7c41e09b5a3d`]),
+  });
+
+  assert.match(files['cib.xml'], /value="https:\/\/pager.example.org\/\*{4}"/);
+  assert.match(
+    files['journal.log'],
+    /alert pager to https:\/\/pager.example.org\/\*{4} printed: no key \*{4}\n/,
+  );
+});
+
 test('a file with settings keeps the times of Corosync', async context => {
   const totem = 'totem {\n\ttoken: 3000\n\ttoken_coefficient: 650\n}\n';
   const files = await maskFiles(context, { 'corosync.conf': `${totem}password: open sesame\n` });

@@ -6,8 +6,16 @@ import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { MAX_INPUT_BYTES } from '../../core/base/encoding.ts';
 import { lookUp } from '../../core/base/table.ts';
-import { createMasker, type Masker } from '../../core/model/secrets.ts';
+import {
+  createMasker,
+  HIDDEN_VALUE,
+  hideRecipient,
+  listRecipientSecrets,
+  type Masker,
+} from '../../core/model/secrets.ts';
+import { attribute, walk } from '../../core/xml/element.ts';
 import { escapeXml } from '../../core/xml/format.ts';
+import { parseXml } from '../../core/xml/parse.ts';
 import { unpackInBackground } from '../../system/input-file.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
@@ -54,6 +62,13 @@ async function readStoredSecrets(folder: string): Promise<readonly StoredSecret[
   return secrets;
 }
 
+/** A log from before an upgrade can have the URL of a recipient in any line of its agent. */
+async function readRecipientSecrets(cibFile: string): Promise<readonly string[]> {
+  const cib = parseXml(await readFile(cibFile, 'utf8').catch(() => ''));
+  const recipients = cib.ok ? [...walk(cib.root)].filter(({ name }) => name === 'recipient') : [];
+  return recipients.flatMap(recipient => listRecipientSecrets(attribute(recipient, 'value') ?? ''));
+}
+
 /** `Jan 03 08:20:44 node1 nginx[812]: ` in the journal. */
 const JOURNAL_HEADER = /^\S+ +\d+ [\d:]+ \S+ ([^\s[]+)(\[\d+\])?: /;
 /** The programs that have no secrets of their own: those of the cluster, and the agents, whose tag is `Agent(resource)`. */
@@ -70,7 +85,8 @@ interface Maskers {
 async function createMaskers(source: string, { maskedNames = [], isHistory }: MaskOptions): Promise<Maskers> {
   const common = { names: maskedNames, mark: MARK };
   const stored = await readStoredSecrets(join(source, STORED_SECRETS));
-  const values = isHistory ? [] : stored.flatMap(({ lines }) => lines);
+  const keys = await readRecipientSecrets(join(source, 'cib.xml'));
+  const values = [...keys, ...(isHistory ? [] : stored.flatMap(({ lines }) => lines))];
   const unitValues = await readUnitSecrets(join(source, 'cib.xml'));
   const plain = createMasker(common);
   const byParameter = stored.map(({ parameter, lines }) => ({
@@ -100,7 +116,9 @@ function maskXml(xml: string, { data }: Maskers): string {
       if (NAME_ATTRIBUTES.includes(name)) return whole;
       const owner = name === 'value' ? (/ name="([^"]*)"/.exec(part)?.[1] ?? name) : name;
       const value = escaped.replace(/&(#?\w+);/g, (entity, key: string) => lookUp(ENTITIES, key) ?? entity);
-      const hidden = data(`${owner}=x`, '') === `${owner}=x` ? data(value, `${owner}=`) : MARK;
+      const isRecipient = name === 'value' && part.startsWith('<recipient ');
+      const shown = isRecipient ? hideRecipient(value).replaceAll(HIDDEN_VALUE, MARK) : value;
+      const hidden = data(`${owner}=x`, '') === `${owner}=x` ? data(shown, `${owner}=`) : MARK;
       return hidden === value ? whole : ` ${name}="${escapeXml(hidden)}"`;
     });
   });

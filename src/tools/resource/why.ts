@@ -84,7 +84,7 @@ function printExplanations(
   }
 }
 
-/** Prints the last events of a service that is down. A file, a user with few rights and a node of release 0.1.0 have no record of events. */
+/** Prints the last events of a service that is down. A file and a user with few rights have no record of events. */
 async function printLastEvents(context: CommandContext, plan: Schedule): Promise<void> {
   const explanations = explain(plan, { about: 'resource', resource: getSelectedResource(context).id });
   if ('unknown' in explanations) return;

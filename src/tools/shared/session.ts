@@ -189,9 +189,12 @@ const FILE_ERRORS: Readonly<Record<'ENOENT' | 'invalid', readonly [exit: ExitCod
 /** The cluster or the CIB file has refused a request. */
 export class RefusalError extends OperationError {
   readonly kind: Refusal;
+  /** The message of the reply. */
+  readonly reason: string;
 
   constructor({ refusal, message, problems = [] }: Extract<ClientReply, { readonly ok: false }>) {
     super(refusalExitCode(refusal), refusalMessage(refusal, message), problems.map(formatProblem));
     this.kind = refusal;
+    this.reason = message;
   }
 }

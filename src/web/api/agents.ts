@@ -5,11 +5,11 @@ import type { Trial } from '../../core/api/inventory.ts';
 import { AGENT_KINDS } from '../../core/api/inventory.ts';
 import { findFailedOutcome, identifyAlert, xpathOfAlertFailure } from '../../core/cib/alert-failures.ts';
 import { type Alert, readAlerts } from '../../core/cib/alerts.ts';
-import { hideInText } from '../../core/model/secrets.ts';
+import { hideInText, hideRecipient } from '../../core/model/secrets.ts';
 import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { AgentCatalogue } from '../agent-catalogue.ts';
-import { readInstalledAgent } from '../agent-metadata.ts';
+import { readInstalledAgent, readInstalledUnit } from '../agent-metadata.ts';
 import { prepareChange } from '../commit.ts';
 import { reportMissing } from '../errors.ts';
 import type { Services } from '../services.ts';
@@ -18,6 +18,20 @@ import { CHANGE, NAME, NAMES, PROBLEM, TRIAL } from './schemas.ts';
 
 const DESCRIBED = z.strictObject({ name: z.string(), summary: z.string(), help: z.string() });
 const PARAMETER = DESCRIBED.extend({ default: z.string(), isRequired: z.boolean(), values: NAMES });
+
+const ADVICE = z
+  .strictObject({
+    operations: z.array(
+      z.strictObject({
+        name: z.string(),
+        interval: z.string(),
+        timeout: z.string(),
+        role: z.string().optional(),
+      }),
+    ),
+    notes: z.array(z.strictObject({ operation: z.string(), text: z.string() })),
+  })
+  .describe('The operations for a new primitive; for a unit, by its limits on this host');
 
 export const AGENT_ROUTES = [
   defineRoute({
@@ -32,10 +46,13 @@ export const AGENT_ROUTES = [
     path: '/agents/:name',
     summary: 'The parameters and the advised operations of an agent',
     parameters: z.strictObject({ name: NAME }),
-    reply: DESCRIBED.extend({ parameters: z.array(PARAMETER), operations: NAMES }),
+    reply: DESCRIBED.extend({ parameters: z.array(PARAMETER), operations: NAMES, advice: ADVICE }),
     handle: async ({ agents }, { name }) => {
+      if (name.startsWith('systemd:'))
+        return (await readInstalledUnit(agents, name)) ?? reportMissing(`metadata of ${name} on this host`);
+
       // Any other name could be the path of a program.
-      const isInstalled = (await agents.list()).includes(name) || (await agents.listUnits()).includes(name);
+      const isInstalled = (await agents.list()).includes(name);
       const agent = isInstalled ? await readInstalledAgent(agents, name) : undefined;
       return agent ?? reportMissing(`metadata of ${name} on this host`);
     },
@@ -57,7 +74,7 @@ export const AGENT_ROUTES = [
       listAlerts(caller).map(({ id, path, recipient = '', kinds }) => ({
         id,
         path,
-        recipient: hideInText(recipient),
+        recipient: showRecipient(recipient),
         kinds: [...kinds],
       })),
   }),
@@ -69,12 +86,10 @@ export const AGENT_ROUTES = [
     reply: TRIAL,
     handle: async (caller, { id, recipient }) => {
       requireWriteAccess(caller, 'alerts');
-      const alert = listAlerts(caller).find(
-        other =>
-          other.id === id &&
-          (!recipient || [other.recipient, hideInText(other.recipient ?? '')].includes(recipient)),
-      );
-      return testAlert(caller, alert ?? reportMissing(`alert ${id}`));
+      const [first, ...others] = selectRecipients(listAlerts(caller), { id, recipient });
+      let trial = await testAlert(caller, first ?? reportMissing(`alert ${id}`));
+      for (const alert of others) if (trial.ok) trial = await testAlert(caller, alert);
+      return trial;
     },
   }),
 ];
@@ -93,6 +108,18 @@ export function createCatalogueRoute({ agents }: Services): Route {
 }
 
 const listAlerts = (caller: Caller) => readAlerts(readState(caller).cib, caller.cluster.clock());
+
+const showRecipient = (recipient = ''): string => hideRecipient(hideInText(recipient));
+
+/** A hidden URL stands for all recipients on its host. */
+function selectRecipients(
+  alerts: readonly Alert[],
+  { id, recipient }: { readonly id: string; readonly recipient?: string | undefined },
+): readonly Alert[] {
+  const own = alerts.filter(alert => alert.id === id);
+  if (!recipient) return own.slice(0, 1);
+  return own.filter(alert => [alert.recipient, showRecipient(alert.recipient)].includes(recipient));
+}
 
 /** A good test ends the warning about a failed run on this node. */
 async function testAlert(caller: Caller, alert: Alert): Promise<Trial> {

@@ -13,7 +13,7 @@ import { defineRoute } from './route.ts';
 import { COMMIT, COMMIT_OPTIONS, NAMES, PLAN } from './schemas.ts';
 
 const KIND = `(?:${RISK_KINDS.join('|')})`;
-const OPTIONS = COMMIT_OPTIONS.extend({
+const OPTIONS = COMMIT_OPTIONS.omit({ force: true }).extend({
   allow: z
     .string()
     .regex(new RegExp(`^${KIND}(?:,${KIND})*$`))

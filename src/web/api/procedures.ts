@@ -34,7 +34,7 @@ const PROCEDURE = z.strictObject({
   run: RUN.optional().describe('Absent with ?plan'),
 });
 
-const OPTIONS = COMMIT_OPTIONS.omit({ token: true });
+const OPTIONS = COMMIT_OPTIONS.omit({ token: true, force: true });
 const ID = z.strictObject({ id: NAME });
 
 /** They stand before the routes of the verbs, which have the same paths. */

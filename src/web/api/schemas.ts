@@ -148,12 +148,19 @@ const ACTION = z.strictObject({
   isMeasured: z.boolean().describe('Otherwise the duration is the timeout'),
 });
 
-const RISKS = z.array(z.strictObject({ kind: z.enum(RISK_KINDS), object: z.string(), message: z.string() }));
+const RISKS = z.array(
+  z.strictObject({
+    kind: z.enum(RISK_KINDS),
+    object: z.string(),
+    message: z.string(),
+    isRefused: z.literal(true).optional().describe('Without ?force, the commit gives the status 409'),
+  }),
+);
 
 export const PLAN = z.strictObject({
   version: z.string().describe('Of the configuration before the change'),
   problems: z.array(PROBLEM),
-  warnings: z.array(PROBLEM).describe('They repeat the risks, except for the interruptions'),
+  warnings: z.array(PROBLEM),
   risks: RISKS,
   differences: DIFFERENCES,
   effects: z.array(
@@ -162,7 +169,6 @@ export const PLAN = z.strictObject({
       subject: z.string(),
       text: z.string(),
       reason: z.string(),
-      cause: z.string().optional().describe('The cause of a stop whose reason is only "node availability"'),
       isInterruption: z.boolean(),
       isDueAnyway: z.literal(true).optional().describe('The cluster does this without the change, too'),
     }),
@@ -194,6 +200,7 @@ export const COMMIT_OPTIONS = z.strictObject({
   plan: z.enum(['', 'true']).optional().describe('Only check the change, and return its plan'),
   token: NAME.optional().describe('Commit only if the plan still has this token'),
   reason: z.string().max(500).optional().describe('For the history'),
+  force: z.enum(['', 'true']).optional().describe('Commit despite the risks that refuse the change'),
 });
 
 export const COMMIT = z.strictObject({

@@ -84,7 +84,7 @@ const ROUTES = [
       if (listTokens(caller).some(({ name }) => name === token.name))
         throw new ApiError(409, 'exists', `The token ${token.name} exists`);
       const { secret, statement } = createToken(token);
-      await commitChange(caller, { update: statement }, options);
+      await commitChange(caller, { newToken: statement }, options);
       return { secret };
     },
   }),

@@ -1,5 +1,5 @@
 /**
- * Programs that were written for a release keep working: `interfaces.json` lists the names of all releases, separated by
+ * Programs that follow the manual keep working: `interfaces.json` lists the names that it shows, separated by
  * blanks, and none may disappear. Add the new names with each release.
  */
 import assert from 'node:assert/strict';

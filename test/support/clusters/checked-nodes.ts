@@ -19,7 +19,7 @@ export function withCheck(
     time: Math.floor(status.now),
     incarnation: readIncarnation(status, node),
     hasTimer: true,
-    keyId: 'key',
+    contentKeyId: 'key',
     findings: [],
     services: services.map(({ id, findings = [], facts = [], time }) => ({
       id,

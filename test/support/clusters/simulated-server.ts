@@ -31,12 +31,15 @@ const SETTLE_MS = 60_000;
 const DELETION_MS = 25_000;
 const validator = new SchemaValidator();
 
+const SLOW_UNIT = { start: 90, stop: 300, stopSteps: 1, killsProcesses: true };
+
 const AGENTS: Agents = {
   list: async () => ['ocf:test:Echo'],
   listUnits: async () => ['systemd:echo'],
   readMetadata:
     async () => `<resource-agent><shortdesc>Echo</shortdesc><parameters><parameter name="word" required="1"/></parameters>
     <actions><action name="monitor" interval="5s" timeout="9s"/><action name="meta-data"/></actions></resource-agent>`,
+  readUnitLimits: async unit => (/^echo(?:@|$)/.test(unit) ? SLOW_UNIT : undefined),
   validate: async ({ parameters }) => ({ ok: 'word' in parameters, message: 'no word' }),
   isProgram: async path => path.startsWith('/bin/'),
   runBooth: async () => ({ ok: false, message: 'booth is not installed' }),

@@ -1,7 +1,22 @@
 /** For tests: valid values for the parameters of a recipe. Other resources are named `site`. */
+import { DATABASE } from '../../../src/core/crm-language/recipes/database.ts';
 import type { Template } from '../../../src/core/crm-language/recipes/definition.ts';
 
 export const createExampleValues = ({ parameters }: Template): Record<string, string> =>
   Object.fromEntries(
     Object.entries(parameters).map(([key, { default: preset, type }]) => [key, preset ?? type.example]),
   );
+
+/** `database` needs one of its optional parameters. */
+export const createRequiredValues = (template: Template): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(createExampleValues(template)).filter(
+      ([key]) => !template.parameters[key].isOptional || (template === DATABASE && key === 'storage'),
+    ),
+  );
+
+/** Values for all parameters, with which the recipe is not refused: a service with a disk may not heal itself. */
+export const createSafeValues = (template: Template): Record<string, string> => ({
+  ...createExampleValues(template),
+  ...('self-heal' in template.parameters && { 'self-heal': 'false' }),
+});

@@ -9,8 +9,13 @@ import { settle } from '../../../src/core/rehearsal/settle.ts';
 import { readClusterStatus } from '../../../src/core/status/read-cluster-status.ts';
 import { element, type XmlElement } from '../../../src/core/xml/element.ts';
 import { Shell } from '../../../src/crmsh/shell/shell.ts';
-import type { Audit } from '../../../src/postgresql/audit.ts';
-import type { HostFacts, SetupJob } from '../../../src/postgresql/setup.ts';
+import type { Audit } from '../../../src/postgresql/setup-messages.ts';
+import {
+  FACTS_FORMAT,
+  type HostFacts,
+  parseSetupJob,
+  type SetupJob,
+} from '../../../src/postgresql/setup-messages.ts';
 import type { HostCommand } from '../../../src/system/ssh/host-command.ts';
 import { startWithDc } from '../clusters/paper-cluster.ts';
 import { onFirstTimeline } from './fake-postgresql.ts';
@@ -27,7 +32,7 @@ const COROSYNC = `nodelist {\n${NAMES.map((name, i) => `node {\nname: ${name}\nn
 
 export const AUDIT: Audit = {
   starters: [],
-  cronJobs: [],
+  misreadLines: [],
   archives: false,
   unsavedVariables: [],
   unloggedTables: [],
@@ -48,19 +53,34 @@ type FakeCopy = { -readonly [Key in keyof HostFacts]: HostFacts[Key] } & {
   report?: Partial<Report>;
 };
 
-const createCopy = (i: number): FakeCopy => ({
-  format: 2,
+/** The facts of a stopped copy without any problem. */
+export const FACTS: HostFacts = {
+  format: FACTS_FORMAT,
   pgdata: '/data',
   bindir: '/bin',
   version: 15,
   hasData: true,
   role: 'stopped',
   position: onFirstTimeline(100),
-  mark: onFirstTimeline(100),
   lastCommit: '',
   password: 'x',
-  port: 5432,
   problems: [],
+  side: '/data.cluster',
+  hasSeparateSettings: false,
+  isManual: false,
+  isGivenUp: false,
+  hasLostTablespace: false,
+  needsRecovery: false,
+  unarchivedFiles: 0,
+  unarchivedFolders: [],
+  disablesArchive: false,
+  sources: [],
+};
+
+const createCopy = (i: number): FakeCopy => ({
+  ...FACTS,
+  mark: onFirstTimeline(100),
+  port: 5432,
   sources: [`192.0.2.${i + 1}`],
   audit: AUDIT,
 });
@@ -134,11 +154,11 @@ export class DatabaseHosts {
   #runCommand({ operation, input, host = 'a' }: HostCommand) {
     if (input === undefined)
       return { status: 0, errors: '', output: operation?.kind === 'read-file' ? COROSYNC : 'a\na\nb\nc\n' };
-    const job: SetupJob = JSON.parse(String(input));
+    const job = parseSetupJob(String(input));
     const copy = this.copies[host];
     const output = JSON.stringify({
       ...copy,
-      audit: job.audits && copy.audit,
+      audit: job.audits ? copy.audit : undefined,
       refusal: job.connectsTo && copy.refusal,
     });
     for (const change of listChanges(job)) this.#change(`${host}: ${change}`);

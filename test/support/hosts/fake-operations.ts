@@ -52,7 +52,7 @@ const CLUSTER_CHANGES = [
   'edit-cib',
   'hold-resources',
   'delete-node',
-  'set-resource-defaults',
+  'set-defaults',
   'command',
   'reboot',
   'cause-fault',

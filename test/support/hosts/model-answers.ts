@@ -34,7 +34,7 @@ function askManager(cluster: ModelCluster, host: ModelHost, operation: ClusterOp
     case 'mark':
       cluster.status.mark = operation.verb === 'delete' ? '' : /<procedure .*?>/s.exec(operation.xml)[0];
       return '';
-    case 'set-resource-defaults':
+    case 'set-defaults':
       cluster.cib.hasDefaults = true;
       return '';
     case 'delete-node':

@@ -23,8 +23,6 @@ export class Host {
   key: ProcessKey | undefined;
   /** The node list of this host, if it differs from that of the cluster. */
   configuredNodes: readonly ConfiguredNode[] | undefined;
-  /** Has release 0.1.0. */
-  isUnsupported = false;
   boot = 1;
   side = 0;
   ring = 0;
@@ -135,9 +133,8 @@ export class FakeCorosync {
     this.#formRings();
   }
 
-  transmit(from: Host, sent: ProcessFrame<string>): void {
+  transmit(from: Host, frame: ProcessFrame<string>): void {
     if (from.key === undefined) return;
-    const frame = sent.kind === 'greeting' ? { ...sent, isUnsupported: from.isUnsupported } : sent;
     for (const host of this.#ringOf(from)) {
       if (host.key !== undefined) host.inbox.push({ kind: 'frame', from: from.key, frame });
     }

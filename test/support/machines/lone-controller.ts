@@ -20,7 +20,15 @@ const getId = (node: string): string => String(NODES.indexOf(node) + 1 || node);
 const DUMMY = { class: 'ocf', provider: 'heartbeat', type: 'Dummy' };
 const CONNECTION = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
 const CLUSTER_ACTIONS = ['stonith', 'do_shutdown', 'clear_failcount', 'lrm_delete'];
-export const EMPTY_LISTING = { running: [], recurring: [], unacknowledged: [], known: [], begun: [] };
+export const EMPTY_LISTING = {
+  running: [],
+  recurring: [],
+  unacknowledged: [],
+  known: [],
+  begun: [],
+  stopped: [],
+  connections: [],
+};
 
 function parse(text: string) {
   const parsed = parseXml(text);

@@ -16,9 +16,9 @@ export class CheckBench extends ExecutorBench {
   /** The exit status of the monitors. */
   status: number = OCF.ok;
 
-  constructor(options: ExecutorOptions = {}, { readsChecks = true } = {}) {
+  constructor(options: ExecutorOptions = {}) {
     super();
-    this.request({ kind: 'list', ...(readsChecks && { readsChecks }) });
+    this.request({ kind: 'list' });
     this.setOptions({ checkUrl: URL, ...options });
     this.run(1, 'start');
     this.orderMonitor(2);

@@ -29,11 +29,15 @@ function findPackage(folder: string, prefix: string): string {
   return resolve(folder, name);
 }
 
+const COMMITS = { '0.3.0': '046eacae', '0.4.0': 'c8cba41c' };
+
 /** An earlier release of this project is built from git, unless `packages` names the folder of its package. */
 export function selectRelease(release: Release, packages: string | undefined, folder: string): Product {
   if (release === '2.1' || release === '3.0') return selectPacemaker(release, folder);
   const file =
-    packages === undefined ? buildReleasedPackage(release) : findPackage(packages, `pacemaker-ts_${release}`);
+    packages === undefined
+      ? buildReleasedPackage({ version: release, commit: COMMITS[release] })
+      : findPackage(packages, `pacemaker-ts_${release}`);
   return selectOurs(dirname(file), folder, release);
 }
 

@@ -193,6 +193,12 @@ export const scenarios: readonly Scenario[] = [
 
 export const accepted: readonly AcceptedDifference[] = [
   {
+    row: 'the `on` of such a reboot fails',
+    step: /^fence-level-of-two-devices\/[234]$/,
+    fact: /^xml fence_history\/fence_event\[on node9\](?:#2)?$/,
+    pacemaker: /^\(absent\)$/,
+  },
+  {
     row: 'the parameter for the target',
     step: /^fence-host-argument\//,
     fact: / input port$/,

@@ -142,6 +142,12 @@ export const accepted: readonly AcceptedDifference[] = [
   },
   { row: 'What stops', step: /^shell-(?:undoes-deletion|refuses-forced)/, fact: /^cib /, follows: '0.3.0' },
   {
+    row: 'The cause of a stop',
+    step: /^shell-(?:refuses-other-token\/1|undoes-new-member\/2)$/,
+    fact: /^command 0 output$/,
+    ours: /^This would happen:\n {2}\* address stops on node1 \(address is being deleted\)\nActions:\n {2}stop address on node1\nInterrupted:/m,
+  },
+  {
     row: 'The services that continue',
     step: /^shell-deletes-member-that-others-follow/,
     fact: /^command 0 errors$/,

@@ -32,6 +32,27 @@ export const isUnrestricted = (userName: string): boolean => UNRESTRICTED_USERS.
  */
 export const ROLE_USER_PREFIX = 'role:';
 
+/** The group of the local accounts that may connect to `pacemakerd`. */
+export const CLUSTER_GROUP = 'haclient';
+
+/**
+ * The *limit*: while this role exists and `enable-acl` is off, a member of haclient has its permissions and those of its own roles.
+ * `enable-acl` would also lock out bundles and remote nodes, whose users have no group.
+ */
+export const LIMIT_ROLE = 'haclient-limit';
+
+export function findLimit(cib: XmlElement): XmlElement | undefined {
+  const acls = sectionOf(cib, 'acls');
+  return acls && child(acls, 'acl_role', LIMIT_ROLE);
+}
+
+export const isMember = ({ name, groups }: CibUser): boolean =>
+  !isUnrestricted(name) && groups?.includes(CLUSTER_GROUP) === true;
+
+/** Whether the limit restricts the user, and not `enable-acl`. */
+export const isLimited = (cib: XmlElement, user: CibUser, now: Instant): boolean =>
+  isMember(user) && findLimit(cib) !== undefined && !areAclsEnabled(cib, now);
+
 /** Returns the permissions of a user, or `undefined` if ACLs do not restrict the user. */
 export function readPermissions(
   cib: XmlElement,
@@ -39,7 +60,15 @@ export function readPermissions(
   now: Instant,
 ): readonly Permission[] | undefined {
   if (user.name.startsWith(ROLE_USER_PREFIX)) return readRole(cib, user.name.slice(ROLE_USER_PREFIX.length));
-  if (user.name === '' || isUnrestricted(user.name) || !areAclsEnabled(cib, now)) return undefined;
+  if (user.name === '' || isUnrestricted(user.name)) return undefined;
+  if (isLimited(cib, user, now)) return [...readRole(cib, LIMIT_ROLE), ...readOwnPermissions(cib, user)];
+  return areAclsEnabled(cib, now) ? readOwnPermissions(cib, user) : undefined;
+}
+
+export const mayWriteAnything = (cib: XmlElement, user: CibUser, now: Instant): boolean =>
+  readPermissions(cib, user, now)?.some(({ kind }) => kind === 'write') ?? true;
+
+function readOwnPermissions(cib: XmlElement, user: CibUser): readonly Permission[] {
   const acls = sectionOf(cib, 'acls');
   if (acls === undefined) return [];
   return acls.children

@@ -31,6 +31,8 @@ export function isChangePermitted(
 
 /** Whether a user has the permission to write a section itself, not only parts of it. */
 export function canWriteSection(cib: XmlElement, section: string, user: CibUser, now: Instant): boolean {
+  if (readPermissions(cib, user, now) === undefined) return true;
+
   const before = ensureSection(cib, section);
   const after = updateElementAt(before, pathOfSection(before, section) ?? [], element => ({
     ...element,

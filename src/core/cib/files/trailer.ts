@@ -1,7 +1,4 @@
-/**
- * The lineage of `cib.xml` is in two processing instructions after the root element, which other programs ignore. The
- * last one is all that format 1 has, so a node keeps its term when it goes back to an earlier release.
- */
+/** The lineage of `cib.xml` is in a processing instruction after the root element, which other programs ignore. */
 import { FORMAT_VERSIONS } from '../../model/formats.ts';
 import {
   formatMark,
@@ -21,10 +18,15 @@ export interface Trailer {
 export function formatTrailer(lineage: Lineage, digest: string): string {
   const { term, writes, previous } = lineage;
   const unshared = lineage.unshared?.join(' ');
-  return (
-    formatInstruction({ format: FORMAT_VERSIONS['CIB lineage'], ...formatOrigin(lineage), unshared }) +
-    formatInstruction({ term, writes, previous: formatMark(previous), digest })
-  );
+  return formatInstruction({
+    format: FORMAT_VERSIONS['CIB lineage'],
+    ...formatOrigin(lineage),
+    unshared,
+    term,
+    writes,
+    previous: formatMark(previous),
+    digest,
+  });
 }
 
 function formatInstruction(fields: Readonly<Record<string, string | number | undefined>>): string {
@@ -54,6 +56,7 @@ export function parseTrailer(text: string): Trailer {
   };
 }
 
+/** The files of 0.2.0 to 0.8.0 have their fields in two instructions. */
 function readFields(text: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const afterRoot = text.slice(text.lastIndexOf('</cib') + 1);

@@ -1,11 +1,11 @@
 import { lookUp } from '../../base/table.ts';
-import { appendChildren } from '../../xml/edit.ts';
 import {
   attribute,
   childrenNamed,
   element,
   idOf,
   withAttribute,
+  withChildren,
   type XmlElement,
 } from '../../xml/element.ts';
 import { assignIds, createUniqueId, hasUniqueId, listIds } from '../assign-ids.ts';
@@ -23,6 +23,7 @@ import {
 import { hasModernSchema, modernizeElement } from '../parse/modernize.ts';
 import type { ParsedStatement } from '../parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../parse/statement.ts';
+import { addMonitor } from './add-monitor.ts';
 import { alignOtherSets, withStoredNames } from './option-names.ts';
 
 /**
@@ -182,16 +183,19 @@ class ConfigurationEditor {
     const operation = withAttribute(withAttribute(parsedOperation, 'rsc', undefined), 'id', operationId);
     const { children } = primitive.element;
     const operations = children.find(({ name }) => name === 'operations');
-    const isSameOperation = (other: XmlElement) =>
-      ['name', 'interval', 'role'].every(name => attribute(other, name) === attribute(operation, name));
-    if (operations?.children.some(isSameOperation)) {
+    const list = addMonitor(operation, {
+      primitive: id,
+      operations: operations?.children ?? [],
+      usedIds: this.#usedIds,
+    });
+    if (list === undefined) {
       this.#fail(line, id, 'the primitive already has this operation');
       return;
     }
     const newChildren =
       operations === undefined
-        ? [...children, element('operations', {}, [operation])]
-        : children.map(child => (child === operations ? appendChildren(operations, operation) : child));
+        ? [...children, element('operations', {}, list)]
+        : children.map(child => (child === operations ? withChildren(operations, list) : child));
     const changedElement = assignIds(
       { ...primitive.element, children: newChildren },
       { old: primitive.element, usedIds: this.#usedIds },

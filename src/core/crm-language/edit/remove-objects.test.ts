@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createCib } from '../../../playground/example.ts';
 import { formatXml } from '../../xml/format.ts';
 import { parseXml } from '../../xml/parse.ts';
+import { listObjects } from '../objects.ts';
+import { getAttributeValue } from './attribute-values.ts';
 import { removeObjects } from './remove-objects.ts';
 
 const TOPOLOGY =
@@ -25,3 +28,22 @@ test('a deleted fence device is removed from the fencing topology, and levels wi
 test('a fencing topology without levels is deleted', () => {
   assert.doesNotMatch(removeFrom(['f1', 'f2']), /fencing-topology/);
 });
+
+const STOPPED = 'meta target-role=Stopped';
+
+for (const [title, containers, ids, expected] of [
+  ['a stopped group', `group g a b ${STOPPED}`, ['g'], ['a', 'b']],
+  ['a running group', 'group g a b', ['g'], []],
+  ['a stopped clone of a group', `group g a b\nclone c g ${STOPPED}`, ['c'], ['g']],
+  ['a stopped clone and its group', `group g a b\nclone c g ${STOPPED}`, ['c', 'g'], ['a', 'b']],
+] as const)
+  test(`the deletion of ${title} leaves ${expected.join(' and ') || 'nothing'} stopped`, () => {
+    const { cib } = removeObjects(createCib(`primitive a Dummy\nprimitive b Dummy\n${containers}`), ids);
+    const stopped = listObjects(cib).filter(
+      ({ element }) => getAttributeValue(element, 'meta_attributes', 'target-role') === 'Stopped',
+    );
+    assert.deepEqual(
+      stopped.map(({ id }) => id),
+      expected,
+    );
+  });

@@ -1,4 +1,5 @@
 import { lookUp } from '../../base/table.ts';
+import { parseRole } from '../../model/role.ts';
 import {
   attribute,
   attributePairs,
@@ -22,7 +23,10 @@ import {
 } from '../objects.ts';
 import { PAIR_ATTRIBUTES } from '../parse/statements/constraint.ts';
 import { REFERENCE_ATTRIBUTES } from '../references.ts';
+import { getAttributeValue, setAttributeValue } from './attribute-values.ts';
 import { passConstraintsToMembers } from './leave-container.ts';
+
+const META = 'meta_attributes';
 
 export interface RemovalResult {
   readonly cib: XmlElement;
@@ -33,7 +37,7 @@ export interface RemovalResult {
 
 /**
  * Deletes objects and all references to them. Constraints that need the reference are deleted, too, and so are containers
- * and tags that become empty. The members of a deleted container are kept, and its constraints then apply to each of them.
+ * and tags that become empty. The members of a deleted container are kept, and its constraints and its stop then apply to each of them.
  */
 export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalResult {
   const objects = listObjects(cib);
@@ -43,7 +47,7 @@ export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalR
     object.kind === 'acl_target' && named.some(other => other !== object && other.id === object.id);
   const deletedKeys = new Set(named.filter(object => !isShadowed(object)).map(getObjectKey));
   const dependents: CrmObject[] = [];
-  let entries = listEntries(passOnConstraints(cib, objects, ids)).filter(
+  let entries = listEntries(passOnConstraints(passOnStops(cib, objects, ids), objects, ids)).filter(
     entry => entry.kind === 'other' || !deletedKeys.has(getObjectKey(entry)),
   );
   let previousCount: number;
@@ -60,6 +64,30 @@ export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalR
   } while (deletedKeys.size > previousCount);
   const missingIds = ids.filter(id => !objects.some(object => object.id === id));
   return { cib: replaceEntries(cib, entries), dependents, missingIds };
+}
+
+/** Otherwise the deletion of a stopped group would start its members, each on a node of its own. */
+function passOnStops(
+  cib: XmlElement,
+  objects: readonly CrmObject[],
+  deletedIds: readonly string[],
+): XmlElement {
+  const stopped = new Set<string>();
+  let changed = cib;
+
+  // Containers precede their members, so the stop of a clone reaches the members of its deleted group.
+  for (const object of objects.filter(({ kind }) => isContainer(kind) || kind === 'primitive')) {
+    const { kind, id, element } = object;
+    const isStopped =
+      stopped.has(id) || parseRole(getAttributeValue(element, META, 'target-role') ?? '') === 'Stopped';
+
+    if (deletedIds.includes(id)) {
+      if (isStopped) for (const member of getMemberIds(object)) stopped.add(member);
+    } else if (stopped.has(id)) {
+      changed = setAttributeValue(changed, { kind, object: id, set: META, name: 'target-role' }, 'Stopped');
+    }
+  }
+  return changed;
 }
 
 /** Containers precede their members, so the constraints of a clone reach the members of its deleted group. */

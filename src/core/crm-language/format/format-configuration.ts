@@ -20,6 +20,8 @@ export interface FormatOptions extends Pick<FormatContext, 'findProvider'> {
   readonly isSorted?: boolean;
   /** Selects the objects to format. Default: all. */
   readonly isIncluded?: (object: CrmObject) => boolean;
+  /** Ids that the text names although nothing refers to them. */
+  readonly shownIds?: readonly string[];
 }
 
 /**
@@ -28,11 +30,18 @@ export interface FormatOptions extends Pick<FormatContext, 'findProvider'> {
  */
 export function formatConfiguration(
   cib: XmlElement,
-  { style = PLAIN_STYLE, isSorted = true, isIncluded = () => true, findProvider }: FormatOptions = {},
+  {
+    style = PLAIN_STYLE,
+    isSorted = true,
+    isIncluded = () => true,
+    findProvider,
+    shownIds = [],
+  }: FormatOptions = {},
 ): string {
   const objects = listObjects(cib);
   const objectById = new Map(objects.map(object => [getObjectKey(object), object]));
-  const context = { ...createFormatContext(cib, style), findProvider };
+  const plain = createFormatContext(cib, style);
+  const context = { ...plain, referencedIds: new Set([...plain.referencedIds, ...shownIds]), findProvider };
   const idsInXml = new Set<string>();
   const texts = new Map<CrmObject, string>();
   // Containers precede their members.

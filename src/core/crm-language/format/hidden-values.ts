@@ -1,7 +1,24 @@
 /** Hides secret values in the printed configuration and restores them when the text is loaded. */
 
-import { HIDDEN_VALUE, hideEmbedded, isSecret, listSecrets, replaceEmbedded } from '../../model/secrets.ts';
-import { attribute, attributePairs, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
+import {
+  HIDDEN_VALUE,
+  hideEmbedded,
+  hideRecipient,
+  hideRecipientsInText,
+  isMasked,
+  isSecret,
+  listSecrets,
+  replaceEmbedded,
+} from '../../model/secrets.ts';
+import {
+  attribute,
+  attributePairs,
+  COMMENT,
+  childrenNamed,
+  idOf,
+  withAttribute,
+  type XmlElement,
+} from '../../xml/element.ts';
 
 const hasValue = ({ name }: XmlElement): boolean => name === 'nvpair' || name === 'recipient';
 
@@ -17,14 +34,23 @@ export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true };
 
 /** Returns the same element if it has no secret. */
 export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
+  if (element.name === COMMENT) return secrecy.hidesEmbedded ? hideInComment(element) : element;
+
+  const hideParts = element.name === 'recipient' ? hideRecipient : hideEmbedded;
   const value = hasValue(element) ? attribute(element, 'value') : undefined;
   const name = attribute(element, 'name');
   let hidden = value;
   if (value !== undefined && name !== undefined && secrecy.isSecret(name)) hidden = HIDDEN_VALUE;
-  else if (value !== undefined && secrecy.hidesEmbedded) hidden = hideEmbedded(value);
+  else if (value !== undefined && secrecy.hidesEmbedded) hidden = hideParts(value);
   return mapChildren(hidden === value ? element : withAttribute(element, 'value', hidden), child =>
     hideValues(child, secrecy),
   );
+}
+
+/** The record of `crm apply` is a comment, and names the recipients. */
+function hideInComment(comment: XmlElement): XmlElement {
+  const text = comment.text && hideRecipientsInText(comment.text);
+  return text === undefined || text === comment.text ? comment : { ...comment, text };
 }
 
 function mapChildren(element: XmlElement, map: (child: XmlElement) => XmlElement): XmlElement {
@@ -51,7 +77,7 @@ function describeElement(element: XmlElement): string {
   const value = element.name === 'recipient' ? attribute(element, 'value') : undefined;
   const keys = ['name', 'interval', 'role', 'score'].map(name => attribute(element, name));
   const rules = element.children.filter(({ name }) => name === 'rule').map(describeRule);
-  return JSON.stringify([element.name, keys, value && replaceEmbedded(value, () => ''), rules]);
+  return JSON.stringify([element.name, keys, value && hideRecipient(value), rules]);
 }
 
 const describeRule = (rule: XmlElement): unknown => [
@@ -73,9 +99,15 @@ export function restoreHiddenValues(
   const unrestored: UnrestoredValue[] = [];
   const restore = (part: XmlElement): XmlElement => {
     const value = hasValue(part) ? attribute(part, 'value') : undefined;
-    if (!value?.includes(HIDDEN_VALUE) || !isHidden(value)) return mapChildren(part, restore);
-    const oldValues = findOldValues(part, listValues(element), old === undefined ? [] : listValues(old));
-    const restored = oldValues.length === 1 ? insertSecrets(value, oldValues[0] ?? '') : undefined;
+    if (value === undefined || !isMasked(value)) return mapChildren(part, restore);
+
+    // The mask after a host stands for the whole rest of the URL, which must never get another host.
+    const isWholeUrl = part.name === 'recipient' && hideRecipient(value) === value;
+    const oldValues = isWholeUrl
+      ? findOldUrls(part, { alert: element, old })
+      : findOldValues(part, listValues(element), old === undefined ? [] : listValues(old));
+    const [oldValue] = oldValues.length === 1 ? oldValues : [];
+    const restored = oldValue === undefined || isWholeUrl ? oldValue : insertSecrets(value, oldValue);
     const name = attribute(part, 'name') ?? part.name;
     if (restored === undefined)
       unrestored.push({ name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
@@ -84,8 +116,38 @@ export function restoreHiddenValues(
   return { element: restore(element), unrestored };
 }
 
-const isHidden = (value: string): boolean =>
-  value === HIDDEN_VALUE || listSecrets(value).includes(HIDDEN_VALUE);
+const getValue = (element: XmlElement): string => attribute(element, 'value') ?? '';
+
+/** The description and the attributes of a recipient, which can distinguish it from the others on its host. */
+const describeSettings = (recipient: XmlElement): string =>
+  JSON.stringify([
+    attribute(recipient, 'description'),
+    listValues(hideValues(recipient, SECRECY)).map(({ element, place }) => [place, getValue(element)]),
+  ]);
+
+/**
+ * The stored URLs that a hidden one can stand for. Two channels of a chat have the same host. The ids of a text are only positions, so
+ * after the deletion of the first channel they would give its URL to the second.
+ */
+function findOldUrls(
+  recipient: XmlElement,
+  { alert, old }: { readonly alert: XmlElement; readonly old: XmlElement | undefined },
+): readonly string[] {
+  const hidden = getValue(recipient);
+  const recipients = childrenNamed(alert, 'recipient');
+  const writtenUrls = recipients.map(getValue).filter(url => url !== hidden);
+  const twins = recipients.filter(other => getValue(other) === hidden);
+  const oldTwins = (old === undefined ? [] : childrenNamed(old, 'recipient')).filter(
+    other => hideRecipient(getValue(other)) === hidden && !writtenUrls.includes(getValue(other)),
+  );
+
+  const isAlike = (other: XmlElement): boolean => describeSettings(other) === describeSettings(recipient);
+  const [alike, oldAlike] = [twins.filter(isAlike), oldTwins.filter(isAlike)];
+  const selectByOrder = (present: readonly XmlElement[], stored: readonly XmlElement[]) =>
+    present.length === stored.length ? stored[present.indexOf(recipient)] : undefined;
+  const match = selectByOrder(alike, oldAlike) ?? selectByOrder(twins, oldTwins);
+  return [...new Set((match === undefined ? oldTwins : [match]).map(getValue))];
+}
 
 /** The distinct values that the element may have had: that with its id, else that at its place, else all with its name. */
 function findOldValues(
@@ -123,6 +185,7 @@ function insertSecrets(value: string, oldValue: string): string | undefined {
 export function listChangedSecrets(before: XmlElement, after: XmlElement): readonly string[] {
   const readSecrets = ({ element }: PlacedValue): readonly string[] => {
     const value = attribute(element, 'value') ?? '';
+    if (element.name === 'recipient') return hideRecipient(value) === value ? [] : [value];
     return isSecret(attribute(element, 'name') ?? '') ? [value] : listSecrets(value);
   };
   const indexSecrets = (parent: XmlElement) =>

@@ -1,10 +1,13 @@
 /** The recipe for a systemd unit that runs on one node, with its address. */
+import { check, type InherentCondition } from './conditions.ts';
 import { optional, type Recipe, required } from './definition.ts';
 import * as types from './parameter-types.ts';
 import {
   ADDRESS,
+  ADDRESS_CHECKS,
+  DISK,
+  DISK_CHECKS,
   formatCarrierWatch,
-  formatDisabledUnit,
   formatFileSystem,
   ONLY_THE_CLUSTER_MOUNTS,
   OWN_ADDRESS,
@@ -17,8 +20,15 @@ primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} c
 group {id} ${members}
 ${formatCarrierWatch({ id: '{id}-carrier', resource: '{id}' })}`;
 
-const NO_HEALING_WITH_DATA =
-  'Leave self-heal out if the application has data of its own: the cluster could start it while you repair them.';
+const NO_HEALING_WITH_DATA: InherentCondition = {
+  text: 'Leave self-heal out if the application has data of its own, because the cluster could start it while you repair them.',
+  reason: 'The cluster knows only of the data on a disk that it mounts.',
+};
+
+const LOCAL_FILES_STAY: InherentCondition = {
+  text: 'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name that disk among the settings of the recipe.',
+  reason: 'Only you know whether the program keeps data in files.',
+};
 
 export const APPLICATION: Recipe = {
   title: 'Your own application',
@@ -26,32 +36,18 @@ export const APPLICATION: Recipe = {
   category: 'Basic',
   summary: 'your own systemd unit with an address, and optionally a file system',
   conditions: [
-    `${formatDisabledUnit('UNIT')} A move would keep a copy that runs on a spare host, even without its disk.`,
+    ...check('boot-start', 'taken-unit', 'healed-data'),
+    ...ADDRESS_CHECKS,
+    ...DISK_CHECKS,
     NO_HEALING_WITH_DATA,
-    'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name that disk among the settings of the recipe.',
+    LOCAL_FILES_STAY,
     ONLY_THE_CLUSTER_MOUNTS,
   ],
   parameters: {
     unit: { ...required(types.UNIT, 'Systemd unit', 'name of the unit, such as shop'), givesName: true },
     ...ADDRESS,
     nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
-    device: {
-      ...optional(types.DEVICE, 'Shared disk', 'shared disk with its file system, such as /dev/sdb1'),
-      needs: ['directory', 'fstype'],
-      condition: ONLY_THE_CLUSTER_MOUNTS,
-    },
-    directory: {
-      ...optional(types.MOUNT_POINT, 'Mount point', 'mount point of that disk'),
-      needs: ['device', 'fstype'],
-    },
-    fstype: {
-      ...optional(
-        types.FILE_SYSTEM_TYPE,
-        'Type of file system',
-        'type of that file system, such as xfs or ext4',
-      ),
-      needs: ['device', 'directory'],
-    },
+    ...DISK,
     'self-heal': {
       ...optional(
         types.BOOLEAN,

@@ -1,6 +1,7 @@
 /** The form of a recipe. `templates.ts` lists all recipes. */
 import type { Failure } from '../../base/failure.ts';
 import type { GatePlace } from '../../model/gate-agent.ts';
+import type { Condition, InherentCondition } from './conditions.ts';
 import type * as types from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
 
@@ -8,8 +9,8 @@ import type { TemplateParameter } from './values.ts';
 export interface TargetCluster {
   /** Whether at most one side of a broken network has quorum. */
   readonly hasOneQuorum: boolean;
-  /** Returns the id of the resource that has this systemd unit. */
-  readonly findUnitOwner: (unit: string) => string | undefined;
+  /** The folders that a resource mounts. Nothing if its agent can provide any folder. */
+  readonly listMountPoints: (resource: string) => readonly string[] | undefined;
   readonly findGatePlace: (service: string) => GatePlace | Failure;
 }
 
@@ -23,11 +24,10 @@ export interface Template {
   readonly category: string;
   readonly summary: string;
   /**
-   * Steps and limits for the administrator, which the cluster cannot check. Each is plain text in whole sentences, which can be followed to
-   * the letter on a server with data. The help, the output, the forms and the reference show them. In a quoted command, the name of a
+   * The help and the reference show all of them, the output and the forms only the inherent ones. In a quoted command, the name of a
    * parameter in capitals stands for its value.
    */
-  readonly conditions?: readonly string[];
+  readonly conditions?: readonly Condition[];
   /** Every template also has the parameter `id`: the id of its resource, by default the name of the template. */
   readonly parameters: Readonly<Record<string, TemplateParameter>>;
   /** Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line. */
@@ -50,7 +50,7 @@ export interface RecipeParameter extends TemplateParameter {
   /** The form proposes its value as the id. */
   readonly givesName?: true;
   /** One of the recipe's conditions, which matters only if this parameter has a value. */
-  readonly condition?: string;
+  readonly condition?: InherentCondition;
   /** Replaces `noteWithoutValue`, which names commands of the shell. */
   readonly noteInForm?: string;
 }

@@ -2,8 +2,10 @@
 
 import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
 import { lookUp } from '../../base/table.ts';
+import { listInherent } from './conditions.ts';
 import type { TargetCluster, Template } from './definition.ts';
 import { type FilledTemplate, fillNamedTemplate, refuseTemplate, TEMPLATES } from './templates.ts';
+import { describeRepetition } from './values.ts';
 
 /** `values` must have an `id`. With several templates, it is the beginning of their ids. */
 export function createForm(
@@ -24,8 +26,10 @@ export function createForm(
   return { ok: true, text: sections.join('\n'), conditions: [], notes: [] };
 }
 
-const formatConditions = ({ conditions = [] }: Template): string =>
-  conditions.map(condition => `# Condition: ${condition}\n`).join('');
+const formatConditions = ({ conditions }: Template): string =>
+  listInherent(conditions)
+    .map(condition => `# Condition: ${condition}\n`)
+    .join('');
 
 const formatParameters = ({ parameters }: Template, values: Readonly<Record<string, string>>): string =>
   Object.entries(parameters)
@@ -66,6 +70,8 @@ function parseForm(form: string): readonly Section[] | Failure {
     if (name !== undefined) sections.push({ name, values: {} });
     else if (section === undefined || parameter === undefined)
       return failWith(`line ${i + 1}: expected [TEMPLATE] or NAME=VALUE`);
+    else if (value && Object.hasOwn(section.values, parameter))
+      return failWith(`line ${i + 1}: ${describeRepetition(section.name, parameter)}`);
     else if (value) section.values[parameter] = value;
   }
   return sections.length === 0 ? failWith('no line [TEMPLATE]') : sections;

@@ -29,9 +29,14 @@ export const GATE: Recipe = {
   category: 'Database',
   summary: 'pause a connection pooler while a service moves',
   conditions: [
-    'Both commands run as root, and must work on each node. The command open must also succeed if nothing is closed.',
-    'A gate that stops alone pauses a healthy service for its lease. So before you stop or delete it, run "crm --wait resource param ID delete close", with its id.',
-    'Release 0.7.0 lacks the agent: delete all gates before you go back to it.',
+    {
+      text: 'Both commands run as root, and must work on each node. The command open must also succeed if nothing is closed.',
+      reason: 'A trial of them would pause the service.',
+    },
+    {
+      text: 'Before you stop or delete the gate alone, run "crm --wait resource param ID delete close", with its id.',
+      reason: 'Its agent takes each stop for the begin of a move, and pauses the service for the lease.',
+    },
   ],
   parameters: {
     resource: required(

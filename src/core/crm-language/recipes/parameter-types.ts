@@ -151,7 +151,7 @@ const SOURCE_IS_NAME = /^(?:tmpfs|overlay|overlayfs|zfs|cvfs|rozofs|efs|none|9p|
 /** The spellings of /etc/fstab, such as `UUID=…`, become udev's links, because older agents cannot start with them. */
 export const DEVICE: ParameterType = {
   expected: 'the path of a device, UUID=…, LABEL=… or SERVER:/FOLDER',
-  example: '/dev/sdb1',
+  example: '/dev/disk/by-id/DISK',
   read: (text, { fstype = '' }) => {
     const [, tag, , name] = /^((?:PART)?(?:UUID|LABEL))=("?)([\w#+.:=@-]+)\2$/i.exec(text) ?? [];
     if (tag !== undefined) return `/dev/disk/by-${tag.toLowerCase()}/${name}`;

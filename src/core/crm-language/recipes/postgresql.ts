@@ -1,5 +1,6 @@
 /** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell runs them. */
 
+import { check } from './conditions.ts';
 import type { Template, TerminalRecipe } from './definition.ts';
 import * as types from './parameter-types.ts';
 
@@ -16,11 +17,23 @@ export const SETUP: TerminalRecipe = {
   category: 'Database',
   summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
   conditions: [
-    'From now on, only the cluster may start PostgreSQL. The script disables its unit. Delete your own scripts and jobs of cron that start it: a fenced primary would return writable.',
-    'Each start and each switchover empties all unlogged tables. "ALTER TABLE … SET LOGGED" keeps their rows.',
-    'Replication slots do not follow the primary. After a switchover or a failover, create them again there.',
-    'Keep the lines that the script adds to postgresql.conf and pg_hba.conf, also in the templates of your configuration management.',
-    'The account postgres must log in on the local socket without a password.',
+    ...check('unchosen-data', 'refused-login', 'other-starter', 'taken-address', 'host-address'),
+    {
+      text: 'Delete your own scripts and jobs of cron that start PostgreSQL: a fenced primary would return writable.',
+      reason: 'The set-up disables its unit, but cannot tell what any other script does.',
+    },
+    {
+      text: 'Each start and each switchover empties all unlogged tables. "ALTER TABLE … SET LOGGED" keeps their rows.',
+      reason: 'PostgreSQL does not replicate them, and each server starts as a standby.',
+    },
+    {
+      text: 'After a switchover or a failover, create your replication slots again on the new primary.',
+      reason: 'PostgreSQL keeps a slot only on the server that has created it.',
+    },
+    {
+      text: 'Keep the lines that the script adds to postgresql.conf and pg_hba.conf, also in the templates of your configuration management.',
+      reason: 'The cluster cannot see those templates.',
+    },
   ],
   parameters: {
     ip: {
@@ -62,8 +75,14 @@ export const RESTORE: Template = {
   category: 'Database',
   summary: 'take PostgreSQL back to a point in time, with your backup tool',
   conditions: [
-    'The database is down from step=begin until step=finish, and loses all commits after your target.',
-    'Take a new backup after step=finish.',
+    {
+      text: 'The database is down from step=begin until step=finish, and loses all commits after your target.',
+      reason: 'A restore replaces the data of all nodes.',
+    },
+    {
+      text: 'Take a new backup after step=finish.',
+      reason: 'The database then has a new timeline, and only your backup tool can save it.',
+    },
   ],
   parameters: {
     primary: { type: types.NAME, help: 'node that you restore' },
@@ -80,8 +99,14 @@ export const TAKEOVER: Template = {
   category: 'Database',
   summary: 'promote a copy of PostgreSQL that can lack commits',
   conditions: [
-    'Use it only if the node with the newest data is gone for good. If you have a WAL archive, "crm script run postgresql-restore" can lose less.',
-    'Take a new backup afterwards.',
+    {
+      text: 'Use it only if the node with the newest data is gone for good. If you have a WAL archive, "crm script run postgresql-restore" can lose less.',
+      reason: 'The cluster cannot know whether that node returns.',
+    },
+    {
+      text: 'Take a new backup afterwards.',
+      reason: 'One from the data that you have given up does not lead to the new primary.',
+    },
   ],
   parameters: { primary: { type: types.NAME, help: 'node to promote' }, replace: REPLACE },
   text: '',

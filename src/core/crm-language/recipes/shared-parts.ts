@@ -1,5 +1,6 @@
 /** The parameters, statements and conditions that several recipes have. */
-import { optional, required } from './definition.ts';
+import { check, type InherentCondition } from './conditions.ts';
+import { optional, type RecipeParameter, required } from './definition.ts';
 import * as types from './parameter-types.ts';
 
 export const ADDRESS = {
@@ -28,14 +29,54 @@ export const formatOwnAddress = (...options: readonly string[]): string =>
   `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta ${['verify-stop=true self-heal=true', ...options].join(' ')} \\
   op monitor interval=10s timeout=20s`;
 
-export const OWN_ADDRESS = formatOwnAddress();
+export const OWN_ADDRESS = formatOwnAddress('reset-connections=true');
+
+export const ADDRESS_CHECKS = check('taken-address', 'host-address');
 
 export const formatFileSystem = (id: string): string => `primitive ${id} ocf:heartbeat:Filesystem \\
   params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`;
 
-export const ONLY_THE_CLUSTER_MOUNTS =
-  'Keep the disk out of /etc/fstab. Mount it by hand only while the service is stopped, and unmount it before the start: the cluster does not see your mount on another host, and two mounts destroy the file system. Name it by /dev/disk/by-id, since /dev/sdb can be another disk after a boot.';
+export const formatOnStorage = (
+  storage: string,
+): string => `colocation {id}-with-${storage} inf: {id} ${storage}
+order {id}-after-${storage} Mandatory: ${storage} {id}`;
 
-export const formatDisabledUnit = (unit: string): string =>
-  `Only the cluster may start it: run "systemctl disable --now ${unit}" on all nodes, before the recipe.`;
+export const DISK_CHECKS = check(
+  'taken-disk',
+  'same-disk',
+  'boot-mount',
+  'present-mount',
+  'hidden-files',
+  'unstable-disk-name',
+);
+
+export const ONLY_THE_CLUSTER_MOUNTS: InherentCondition = {
+  text: 'Mount the disk by hand only while the service is stopped, and unmount it before the start.',
+  reason: 'Two mounts destroy the file system, and a host cannot see the mount of another.',
+};
+
+/** An optional disk of the service itself. */
+export const DISK = {
+  device: {
+    ...optional(
+      types.DEVICE,
+      'Shared disk',
+      'shared disk with its file system, by its name in /dev/disk/by-id',
+    ),
+    needs: ['directory', 'fstype'],
+    condition: ONLY_THE_CLUSTER_MOUNTS,
+  },
+  directory: {
+    ...optional(types.MOUNT_POINT, 'Mount point', 'mount point of that disk'),
+    needs: ['device', 'fstype'],
+  },
+  fstype: {
+    ...optional(
+      types.FILE_SYSTEM_TYPE,
+      'Type of file system',
+      'type of that file system, such as xfs or ext4',
+    ),
+    needs: ['device', 'directory'],
+  },
+} satisfies Readonly<Record<string, RecipeParameter>>;

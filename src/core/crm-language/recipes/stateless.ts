@@ -2,9 +2,10 @@
 import { type Failure, failWith } from '../../base/failure.ts';
 import { isIpv4, isSameAddress } from '../../model/ip-addresses.ts';
 import { parseCheckUrl } from '../../model/url-check.ts';
+import { check } from './conditions.ts';
 import { type Derivation, optional, type Recipe, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
-import { ADDRESS, formatCarrierWatch } from './shared-parts.ts';
+import { ADDRESS, ADDRESS_CHECKS, formatCarrierWatch } from './shared-parts.ts';
 
 /** A lost node that still has the address can teach the neighbours its hardware address. So each monitor repeats the announcement. */
 const IPV4_VALUES = { announcements: '1' };
@@ -36,13 +37,6 @@ function derive(
       `stateless cannot send its check to ${ip}, because a spare node does not have that address; use one that each node has, such as check-address=${isIpv4(ip) ? '127.0.0.1' : '::1'}`,
     );
 
-  // With two resources for one unit, the stop of either would be a failure of the other.
-  const owner = cluster?.findUnitOwner(values.get('unit') ?? '');
-  if (owner !== undefined)
-    return failWith(
-      `the resource ${owner} has that unit already; for a further address, run the recipe virtual-ip, and colocate it with the first address`,
-    );
-
   const familyValues = isIpv4(ip) ? IPV4_VALUES : IPV6_VALUES;
 
   // After a cut between two nodes without a witness, each would take the address.
@@ -56,9 +50,16 @@ export const STATELESS: Recipe = {
   category: 'Basic',
   summary: 'a systemd unit without data on all nodes, and an address that follows a node where it serves',
   conditions: [
-    'For some seconds, two hosts can have the address. Do not use it for a program with data, or for the address of a primary.',
-    'Let the cluster start it: run "systemctl disable --now UNIT" on all nodes, before the recipe. Otherwise a reboot stops it before its address has left.',
-    'The program must start and answer its check on a node that lacks the address. Let it listen on all addresses, or set the sysctl net.ipv4.ip_nonlocal_bind=1 (for IPv6: net.ipv6.ip_nonlocal_bind=1) on all nodes.',
+    ...check('boot-start', 'taken-unit'),
+    ...ADDRESS_CHECKS,
+    {
+      text: 'Do not use it for a program with data, or for the address of a primary.',
+      reason: 'The address does not wait for a fencing, so two hosts can have it for some seconds.',
+    },
+    {
+      text: 'Let the program listen on all addresses, or set the sysctl net.ipv4.ip_nonlocal_bind=1 (for IPv6: net.ipv6.ip_nonlocal_bind=1) on all nodes.',
+      reason: 'It also runs on the nodes that lack the address, and only the program knows where it listens.',
+    },
   ],
   parameters: {
     unit: {

@@ -1,36 +1,26 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createExampleValues } from '../../../../test/support/data/recipe-values.ts';
+import { createRequiredValues, createSafeValues } from '../../../../test/support/data/recipe-values.ts';
 import { createBench } from '../../../../test/support/data/shell-fixture.ts';
 import { failWith } from '../../base/failure.ts';
+import { listInherent } from './conditions.ts';
 import { createForm, fillForm } from './form.ts';
 import { fillTemplate, TEMPLATES } from './templates.ts';
 
-test('every script creates a valid configuration, with and without its optional parameters', async context => {
-  const { crm, createShell, file, takeErrors } = createBench(context);
-  const texts = Object.entries(TEMPLATES).flatMap(([name, template]) =>
-    [true, false].map(isComplete => {
-      const values = Object.entries(createExampleValues(template)).filter(
-        ([key]) => isComplete || !template.parameters[key].isOptional,
-      );
-      const filled = fillTemplate(name, template, {
-        id: `${name}-${isComplete}`,
-        ...Object.fromEntries(values),
-      });
-      assert.ok(filled.ok, name);
-      return filled.text;
-    }),
-  );
-  const shell = createShell(`property stonith-enabled=false\nprimitive site Dummy\n${texts.join('')}`);
-  shell.session.isSingleCommand = true;
-  assert.ok(await shell.executeWords(['configure', 'load', 'update', '-']), takeErrors());
-  assert.ok(await crm('script', 'run', 'virtual-ip', 'ip=1.2.3.4'), takeErrors());
-  const cib = readFileSync(file, 'utf8');
-  assert.match(cib, /id="drbd-true-clone"/);
-  assert.match(cib, /name="ip" value="1.2.3.4"/);
-  assert.doesNotMatch(cib, /[{}]/);
-});
+for (const [name, template] of Object.entries(TEMPLATES))
+  test(`${name} creates a valid configuration, with and without its optional parameters`, async context => {
+    for (const values of [createSafeValues(template), createRequiredValues(template)]) {
+      const { crm, file, takeErrors } = createBench(context);
+      await crm('configure', 'property', 'stonith-enabled=false');
+      await crm('configure', 'primitive', 'site', 'Dummy');
+
+      const words = Object.entries(values).map(([key, value]) => `${key}=${value}`);
+      assert.ok(await crm('script', 'run', name, ...words), takeErrors());
+      assert.match(readFileSync(file, 'utf8'), new RegExp(`id="${name}"`));
+      assert.doesNotMatch(readFileSync(file, 'utf8'), /[{}]/);
+    }
+  });
 
 test('missing and unknown parameters are named', () => {
   const template = TEMPLATES['virtual-ip'];
@@ -44,7 +34,11 @@ test('missing and unknown parameters are named', () => {
 });
 
 test('the export of the recipe nfsserver writes no file into the folder of the clients', () => {
-  const { text } = fillTemplate('nfsserver', TEMPLATES.nfsserver, { directory: '/srv', ip: '1.2.3.4' });
+  const { text } = fillTemplate('nfsserver', TEMPLATES.nfsserver, {
+    directory: '/srv',
+    ip: '1.2.3.4',
+    clientspec: '*',
+  });
   assert.match(text, /:exportfs params .*\\\n +rmtab_backup=none /);
 });
 
@@ -53,6 +47,7 @@ test('a recipe has constraints and parameters for its storage only if they are g
     fillTemplate('nfsserver', TEMPLATES.nfsserver, {
       id: 'nfs',
       directory: '/srv/{a}',
+      clientspec: '192.0.2.0/24',
       ip: '1.2.3.4',
       ...values,
     }).text;
@@ -97,10 +92,10 @@ test('the declarations of an application are meta attributes of its unit only', 
 test('an application without self-heal gets one line with a command that declares it', async context => {
   const { crm, file, takeErrors } = createBench(context);
   await crm('configure', 'property', 'stonith-enabled=false');
-  const run = (...words) => crm('script', 'run', 'application', 'unit=shop', ...words);
-  assert.ok(await run('id=a', 'ip=192.0.2.1', 'self-heal=false'));
+  const run = (...words) => crm('script', 'run', 'application', ...words);
+  assert.ok(await run('id=a', 'unit=a', 'ip=192.0.2.1', 'self-heal=false'));
   assert.doesNotMatch(takeErrors(), /stays stopped/);
-  assert.ok(await run('id=b', 'ip=192.0.2.2'));
+  assert.ok(await run('id=b', 'unit=b', 'ip=192.0.2.2'));
   const [, command] = /^INFO: .* b stays stopped until "crm resource retry b"\..*: crm (.*)$/m.exec(
     takeErrors(),
   );
@@ -126,35 +121,65 @@ test('a form keeps the parameters with a hyphen', () => {
 
 test('the help, the output and the form of a recipe have its conditions', async context => {
   const { crm, takeOutput, takeErrors } = createBench(context);
-  const condition = /first run "redis-cli config set appendonly yes"/;
+  const condition = /Mount the disk by hand only while/;
+  const values = { id: 'files', device: '/dev/disk/by-id/wwn-1', directory: '/srv', fstype: 'xfs' };
+  const words = Object.entries(values).map(pair => pair.join('='));
   await crm('configure', 'property', 'stonith-enabled=false');
 
-  assert.ok(await crm('script', 'show', 'redis'));
+  assert.ok(await crm('script', 'show', 'filesystem'));
   assert.match(takeOutput().split('\nConditions:\n')[1], condition);
 
-  assert.ok(await crm('script', 'verify', 'redis', 'ip=192.0.2.9'));
+  assert.ok(await crm('script', 'verify', 'filesystem', ...words));
   assert.match(takeErrors(), condition);
   assert.doesNotMatch(takeOutput(), condition);
 
-  assert.ok(await crm('script', 'run', 'redis', 'ip=192.0.2.9'));
+  assert.ok(await crm('script', 'run', 'filesystem', ...words));
   assert.match(takeErrors(), condition);
 
-  const form = createForm(['redis'], { id: 'cache', ip: '192.0.2.9' });
+  const form = createForm(['filesystem'], values);
   assert.match(form.text, condition);
-  assert.deepEqual(fillForm(form.text).conditions, TEMPLATES.redis.conditions);
+  assert.deepEqual(fillForm(form.text).conditions, listInherent(TEMPLATES.filesystem.conditions));
 });
 
-test('the shell warns once of self-heal with a disk, in a plan and in a change, and goes on', async context => {
-  const { crm, takeErrors } = createBench(context);
-  const disk = ['device=/dev/sdb', 'directory=/srv', 'fstype=xfs'];
-  const countWarnings = () => takeErrors().match(/^WARNING: shop-unit: with self-heal=true/gm)?.length ?? 0;
+test('the shell refuses self-heal with a disk, in a plan and in a change, unless it is forced', async context => {
+  const { crm, createShell, file, takeErrors } = createBench(context);
+  const disk = ['device=/dev/drbd0', 'directory=/srv', 'fstype=xfs'];
   await crm('configure', 'property', 'stonith-enabled=false');
   assert.ok(await crm('script', 'run', 'application', 'id=shop', 'unit=shop', 'ip=192.0.2.1', ...disk));
-  assert.equal(countWarnings(), 0);
+  const before = readFileSync(file, 'utf8');
+  takeErrors();
 
   const words = ['resource', 'meta', 'shop-unit', 'set', 'self-heal', 'true'];
-  assert.ok(await crm(...words, '--plan'));
-  assert.equal(countWarnings(), 1);
-  assert.ok(await crm(...words));
-  assert.equal(countWarnings(), 1);
+  for (const command of [[...words, '--plan'], words]) {
+    assert.equal(await crm(...command), false);
+    assert.match(takeErrors(), /^ERROR: shop-unit: with self-heal=true.*\nERROR: nothing was changed.*\n$/);
+    assert.equal(readFileSync(file, 'utf8'), before);
+  }
+
+  const shell = createShell();
+  shell.session.options.force = true;
+  assert.ok(await shell.executeWords(words));
+  assert.match(takeErrors(), /^WARNING: shop-unit: with self-heal=true/);
+  assert.notEqual(readFileSync(file, 'utf8'), before);
+});
+
+test('a value that is given twice is refused, on the command line and in a form', async context => {
+  const { crm, takeErrors } = createBench(context);
+  const twice = ['ip=192.0.2.9', 'ip=192.0.2.10'];
+
+  assert.equal(await crm('script', 'run', 'nginx', ...twice), false);
+  assert.match(takeErrors(), /nginx has got ip twice.*the recipe virtual-ip/);
+  assert.equal(await crm('configure', 'template', 'new', 'nginx', ...twice), false);
+  assert.match(takeErrors(), /nginx has got ip twice/);
+  assert.match(fillForm(`[nginx]\n${twice.join('\n')}`).message, /^line 3: nginx has got ip twice/);
+});
+
+test('an NFS server needs its clients, and on storage a folder for its locks', () => {
+  const fill = values =>
+    fillTemplate('nfsserver', TEMPLATES.nfsserver, { directory: '/srv/a', ip: '192.0.2.9', ...values });
+
+  assert.match(fill({}).message, /needs values for: clientspec /);
+  assert.match(fill({ clientspec: '*', storage: 'files' }).message, /needs values for: state /);
+  assert.match(fill({ clientspec: '*', options: 'rw,async' }).message, /cannot use the option async/);
+  assert.match(fill({ clientspec: '*', state: '/srv/state' }).text, / nfs_server_scope=nfs-192-0-2-9 /);
 });

@@ -3,23 +3,24 @@ import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts
 import { lookUp } from '../../base/table.ts';
 import { quote } from '../words.ts';
 import { APPLICATION } from './application.ts';
+import { check, listInherent } from './conditions.ts';
+import { DATABASE } from './database.ts';
 import { optional, type Recipe, required, type TargetCluster, type Template } from './definition.ts';
 import { GATE } from './gate.ts';
+import { NFS_SERVER } from './nfsserver.ts';
 import * as types from './parameter-types.ts';
 import {
   ADDRESS,
+  ADDRESS_CHECKS,
+  DISK_CHECKS,
   formatCarrierWatch,
-  formatDisabledUnit,
   formatFileSystem,
-  formatOwnAddress,
+  formatOnStorage,
   ONLY_THE_CLUSTER_MOUNTS,
   OWN_ADDRESS,
 } from './shared-parts.ts';
 import { STATELESS } from './stateless.ts';
 import { readPartialValues, readValues } from './values.ts';
-
-const ON_STORAGE = `colocation {id}-with-{storage} inf: {id} {storage}
-order {id}-after-{storage} Mandatory: {storage} {id}`;
 
 export const TEMPLATES: Readonly<Record<string, Recipe>> = {
   application: APPLICATION,
@@ -29,8 +30,9 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
     page: 'concepts/resources.md#a-primitive-one-service-on-one-node',
     category: 'Basic',
     summary: 'an IP address that moves between the nodes',
+    conditions: ADDRESS_CHECKS,
     parameters: { ...ADDRESS, nic: optional(types.INTERFACE, 'Network interface', 'network interface') },
-    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true \\
+    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true reset-connections=true \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s`,
   },
   carrier: {
@@ -39,9 +41,7 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
     isPart: true,
     category: 'Basic',
     summary: 'move a service off a host that has lost the cable for its address',
-    conditions: [
-      "Leave resource out for the address of a database's primary: the watch would outweigh the scores by which the agent chooses the replica with the newest data.",
-    ],
+    conditions: check('watched-primary'),
     parameters: {
       ip: required(types.ADDRESS, 'Address', 'address of the service'),
       nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
@@ -59,8 +59,10 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
     category: 'Basic',
     summary: 'keep a service on the nodes that reach their gateway',
     conditions: [
-      'If the service runs already, first give each node a value: "attrd_updater --node NODE --name gateway --update 1", with the id of this recipe as the name. Otherwise the service stops for about 15 s.',
-      'If no address of host_list answers, the service stops on all nodes. So name a second address.',
+      {
+        text: 'If no address of host_list answers, the service stops on all nodes, so name a second address.',
+        reason: 'A ping cannot tell a dead gateway from a broken network of the node.',
+      },
     ],
     parameters: {
       host_list: required(types.HOSTS, 'Addresses to ping', 'addresses to ping; one that answers is enough'),
@@ -90,11 +92,15 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
     category: 'Storage',
     summary: 'a file system that is mounted on one node',
     conditions: [
+      ...DISK_CHECKS,
       ONLY_THE_CLUSTER_MOUNTS,
-      'A container that has the folder as a volume keeps the disk mounted, and the cluster does not find that mount. Let the cluster run such a container, as a later member of a group with this file system.',
+      {
+        text: 'Let the cluster run each container that has the folder as a volume, as a later member of a group with this file system.',
+        reason: 'Such a container keeps the disk mounted, and the cluster stops only its own resources.',
+      },
     ],
     parameters: {
-      device: required(types.DEVICE, 'Disk', 'device, such as /dev/sdb1'),
+      device: required(types.DEVICE, 'Disk', 'device, by its name in /dev/disk/by-id'),
       directory: required(types.MOUNT_POINT, 'Mount point', 'mount point'),
       fstype: required(types.FILE_SYSTEM_TYPE, 'Type of file system', 'type, such as xfs or ext4'),
       options: optional(types.OPTION_LIST, 'Mount options', 'mount options'),
@@ -105,7 +111,7 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
       ),
     },
     text: `${formatFileSystem('{id}')}
-${ON_STORAGE}`,
+${formatOnStorage('{storage}')}`,
   },
   lvm: {
     title: 'Volume group',
@@ -114,7 +120,10 @@ ${ON_STORAGE}`,
     category: 'Storage',
     summary: 'a volume group that is active on one node',
     conditions: [
-      'Before you create the volume group, set system_id_source = "uname" in /etc/lvm/lvmlocal.conf on all nodes, so that LVM refuses a group that another node has. Give an existing group to this host with "vgchange --systemid $(uname -n) GROUP".',
+      {
+        text: 'Before you create the volume group, set system_id_source = "uname" in /etc/lvm/lvmlocal.conf on all nodes. Give an existing group to this host with "vgchange --systemid $(uname -n) GROUP".',
+        reason: 'Only then does LVM refuse a group that another node has, and the agent starts no other.',
+      },
     ],
     parameters: { vgname: required(types.VOLUME_GROUP, 'Volume group', 'name of the volume group') },
     text: `primitive {id} ocf:heartbeat:LVM-activate params vgname={vgname} vg_access_mode=system_id \\
@@ -126,9 +135,7 @@ ${ON_STORAGE}`,
     isPart: true,
     category: 'Storage',
     summary: 'a DRBD device, promoted on one of two nodes',
-    conditions: [
-      'Give the resource of DRBD "fencing resource-and-stonith" and the handlers crm-fence-peer.sh and crm-unfence-peer.sh. Never delete a constraint drbd-fence-by-handler-…: a failover would then lose the writes since the mirror broke.',
-    ],
+    conditions: check('unfenced-mirror'),
     parameters: {
       drbd_resource: required(
         types.NAME,
@@ -141,72 +148,13 @@ ${ON_STORAGE}`,
   op monitor interval=29s role=Promoted timeout=20s op monitor interval=31s role=Unpromoted timeout=20s
 clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=true`,
   },
-  nfsserver: {
-    title: 'NFS server',
-    page: 'operating/shared-storage.md#nfs-on-lvm',
-    category: 'Server',
-    summary: 'an NFS server with an exported folder and an address',
-    conditions: [
-      formatDisabledUnit('nfs-server'),
-      'On Debian, run "systemctl stop nfsdcld rpc-statd" and "chmod -x /etc/init.d/nfs-kernel-server" on all nodes. Otherwise nfsdcld keeps the disk busy: the stop fails, and the node is fenced.',
-      'Keep the folder out of /etc/exports. Never switch the export option sync off: a power cut would lose synced writes.',
-      'Clients must mount with NFS 4 and the option hard. A client that reaches the new server later than 90 s after its start loses its locks.',
-    ],
-    parameters: {
-      directory: required(types.PATH, 'Exported folder', 'folder to export'),
-      clientspec: {
-        type: types.NFS_CLIENTS,
-        label: 'Clients',
-        help: 'clients that can mount it',
-        default: '*',
-        isUsual: true,
-      },
-      fsid: { type: types.NFS_ID, label: 'Export number', help: 'number of the file system', default: '1' },
-      options: {
-        ...optional(types.OPTION_LIST, 'Export options', 'export options; without rw, clients can only read'),
-        isUsual: true,
-      },
-      ...ADDRESS,
-      storage: {
-        ...optional(
-          types.ID,
-          'Resource of the file system',
-          'id of the resource that mounts the file system',
-        ),
-        isUsual: true,
-      },
-      state: {
-        ...optional(
-          types.PATH,
-          'Folder for the locks',
-          'folder on that file system, outside the export; without it, a move loses the locks',
-        ),
-        isUsual: true,
-      },
-      scope: {
-        ...optional(
-          types.NAME,
-          'Server name',
-          'name of the server, the same on all nodes; without it, a move loses the locks',
-        ),
-        isUsual: true,
-      },
-    },
-    // The agent would write its backup as root into the exported folder, through any link that a client has put there.
-    text: `primitive {id}-daemon ocf:heartbeat:nfsserver params nfs_shared_infodir={state} nfs_server_scope={scope} \\
-  op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=20s
-primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} options={options} \\
-  rmtab_backup=none op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
-${OWN_ADDRESS}
-group {id} {id}-daemon {id}-export {id}-ip
-${ON_STORAGE}`,
-  },
+  nfsserver: NFS_SERVER,
   apache: {
     title: 'Apache',
     page: 'reference/recipes.md#apache',
     category: 'Server',
     summary: 'the Apache web server with an address',
-    conditions: [`${formatDisabledUnit('apache2')} On RHEL, that unit is httpd.`],
+    conditions: [...check('boot-start'), ...ADDRESS_CHECKS],
     parameters: { configfile: optional(types.PATH, 'Configuration file', 'path of httpd.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true self-heal=true \\
@@ -218,7 +166,7 @@ group {id} {id}-ip {id}-server`,
     page: 'reference/recipes.md#nginx',
     category: 'Server',
     summary: 'the web server nginx with an address',
-    conditions: [formatDisabledUnit('nginx')],
+    conditions: [...check('boot-start'), ...ADDRESS_CHECKS],
     parameters: { configfile: optional(types.PATH, 'Configuration file', 'path of nginx.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} meta self-heal=true \\
@@ -230,89 +178,14 @@ group {id} {id}-ip {id}-server`,
     page: 'reference/recipes.md#haproxy',
     category: 'Server',
     summary: 'the load balancer HAProxy with an address',
-    conditions: [formatDisabledUnit('haproxy')],
+    conditions: [...check('boot-start', 'taken-unit'), ...ADDRESS_CHECKS],
     parameters: ADDRESS,
     text: `${OWN_ADDRESS}
 primitive {id}-server systemd:haproxy meta verify-stop=true self-heal=true \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
-  database: {
-    title: 'MariaDB or MySQL',
-    page: 'operating/drbd.md#configure-the-cluster',
-    category: 'Database',
-    summary: 'a MySQL or MariaDB server with an address',
-    conditions: [
-      `${formatDisabledUnit('mariadb')} For MySQL, name its unit.`,
-      "The recipe replicates nothing. Put the data on a shared or mirrored disk, and add its file system to the group as the first member. Otherwise a failover starts the server with the other host's data.",
-    ],
-    parameters: {
-      datadir: optional(types.PATH, 'Data folder', 'folder of the data'),
-      config: optional(types.PATH, 'Configuration file', 'path of my.cnf'),
-      // The default of Debian's agent is in a folder that Debian's MariaDB does not create.
-      log: {
-        type: types.PATH,
-        label: 'Error log',
-        help: 'path of the error log',
-        default: '/var/log/mysqld.log',
-      },
-      ...ADDRESS,
-    },
-    text: `${OWN_ADDRESS}
-primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} log={log} meta verify-stop=true \\
-  op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
-group {id} {id}-ip {id}-server`,
-  },
-  galera: {
-    title: 'Galera',
-    page: 'operating/recipes.md#galera',
-    category: 'Database',
-    summary: 'MariaDB with Galera, writable on several nodes',
-    conditions: [
-      formatDisabledUnit('mariadb'),
-      'Never set self-heal=true on it: a joining server can block all writes.',
-      'The nodes must reach each other on the TCP ports 4444, 4567 and 4568. That traffic is not encrypted.',
-    ],
-    parameters: {
-      wsrep_cluster_address: required(
-        types.GALERA_ADDRESS,
-        'Nodes',
-        'the names of the nodes, as in gcomm://node1,node2,node3',
-      ),
-      count: {
-        type: types.COUNT,
-        label: 'Number of nodes',
-        help: 'number of these nodes',
-        default: '3',
-        isUsual: true,
-      },
-    },
-    text: `primitive {id}-server ocf:heartbeat:galera params wsrep_cluster_address={wsrep_cluster_address} \\
-  op start timeout=120s op stop timeout=120s op promote timeout=300s op demote timeout=120s \\
-  op monitor interval=10s role=Promoted timeout=30s op monitor interval=11s role=Unpromoted timeout=30s
-clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={count}`,
-  },
-  redis: {
-    title: 'Redis',
-    page: 'operating/recipes.md#redis',
-    category: 'Database',
-    summary: 'Redis with one primary, and an address that follows it',
-    conditions: [
-      'Set "appendonly yes" in redis.conf on all nodes. Without it, a primary that crashes returns with its last dump, and the replicas copy that old state. If a server has data, first run "redis-cli config set appendonly yes" there, and wait until "redis-cli info persistence" shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0: a start with that setting ignores the dump.',
-      'If a server has data, make it the first primary before you run the recipe: "crm_attribute --set-name redis_replication --name ID-server_REPL_INFO --update NODE", with the id of the recipe and the name of that node. Otherwise an empty server can become the primary, and overwrite those data.',
-      `${formatDisabledUnit('redis-server')} The servers must reach each other: set bind, requirepass and masterauth in redis.conf.`,
-      'A failure can lose the latest writes, because Redis answers a client before its replicas have them.',
-      'Never set self-heal=true on it: a primary that starts without its files overwrites its replicas.',
-    ],
-    parameters: ADDRESS,
-    text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true meta verify-stop=true \\
-  op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
-  op monitor interval=10s role=Promoted timeout=60s op monitor interval=11s role=Unpromoted timeout=60s
-clone {id} {id}-server meta promotable=true notify=true
-${formatOwnAddress('reset-connections=true')}
-colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
-order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
-  },
+  database: DATABASE,
   gate: GATE,
   libvirt: {
     title: 'Virtual machine',
@@ -320,8 +193,11 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
     category: 'Server',
     summary: 'a virtual machine of libvirt, with live migration',
     conditions: [
-      'Only the cluster may start the machine: do not set "virsh autostart", and run "systemctl disable libvirt-guests" on all nodes.',
-      'All nodes need its disk on shared storage, and root must reach each other node by ssh without a password.',
+      ...check('boot-start'),
+      {
+        text: 'All nodes need its disk on shared storage, and root must reach each other node by ssh without a password.',
+        reason: 'A live migration of libvirt copies only the memory, and uses ssh for that.',
+      },
     ],
     parameters: {
       config: required(types.PATH, 'Definition file', 'path of the XML definition, the same on all nodes'),
@@ -329,11 +205,11 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
     text: `primitive {id} ocf:heartbeat:VirtualDomain \\
   params config={config} hypervisor=qemu:///system migration_transport=ssh meta allow-migrate=true \\
   op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=30s \\
-  op migrate_to timeout=120s op migrate_from timeout=60s`,
+  op migrate_to timeout=300s op migrate_from timeout=60s`,
   },
 };
 
-/** The user should see the conditions and the notes when the text is used. */
+/** The user should see the inherent conditions and the notes when the text is used. */
 export type FilledTemplate =
   | {
       readonly ok: true;
@@ -350,7 +226,7 @@ export function fillTemplate(
   written: types.Values,
   cluster?: TargetCluster,
 ): FilledTemplate {
-  const { parameters, derive, conditions = [] } = template;
+  const { parameters, derive, conditions } = template;
   const given = readValues(name, parameters, written);
   if (isExpectedFailure(given)) return given;
 
@@ -363,7 +239,7 @@ export function fillTemplate(
   return {
     ok: true,
     text: formatText(template, values),
-    conditions,
+    conditions: listInherent(conditions),
     notes: [...notes, ...(derived.notes ?? [])],
   };
 }

@@ -5,12 +5,15 @@ import fc from 'fast-check';
 import { createExampleValues } from '../../../../test/support/data/recipe-values.ts';
 import { isAddress } from '../../model/ip-addresses.ts';
 import { TEMPLATES } from './templates.ts';
+import { TERMINAL_RECIPES } from './terminal-recipes.ts';
 import { readValues } from './values.ts';
+
+const RECIPES = { ...TEMPLATES, ...TERMINAL_RECIPES };
 
 /** The other parameters have their examples, except the netmask. */
 function read(recipe: string, written: Record<string, string>) {
-  const { cidr_netmask: _, ...examples } = createExampleValues(TEMPLATES[recipe]);
-  return readValues(recipe, TEMPLATES[recipe].parameters, { ...examples, ...written });
+  const { cidr_netmask: _, ...examples } = createExampleValues(RECIPES[recipe]);
+  return readValues(recipe, RECIPES[recipe].parameters, { ...examples, ...written });
 }
 
 const UUID = '0a3407de-014b-458b-b5c1-848e92a327a3';

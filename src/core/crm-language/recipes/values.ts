@@ -19,6 +19,20 @@ type Parameters = Readonly<Record<string, TemplateParameter>>;
 
 const ID_PARAMETER: TemplateParameter = { type: ID, help: 'id of the resource', isOptional: true };
 
+export const describeRepetition = (recipe: string, key: string): string =>
+  `${recipe} has got ${key} twice, and can use only one value${key === 'ip' ? '; for a further address, run the recipe virtual-ip afterwards' : ''}`;
+
+/** Parses words of the form `NAME=VALUE`. */
+export function parseValues(recipe: string, words: readonly string[]): Values | Failure {
+  const values = new Map<string, string>();
+  for (const word of words) {
+    const [key = '', value = ''] = word.split(/=(.*)/s);
+    if (values.has(key)) return failWith(describeRepetition(recipe, key));
+    values.set(key, value);
+  }
+  return Object.fromEntries(values);
+}
+
 /** Returns the values in the spelling of the agents, with the defaults. */
 export function readValues(
   recipe: string,

@@ -2,12 +2,14 @@
 
 import { parsePattern } from '../../base/pattern.ts';
 import { addDuration, seconds } from '../../base/time.ts';
+import { hideNodeAttribute, seesSecrets } from '../../cib/access/hide-secrets.ts';
 import type { CibCall } from '../../cib/call.ts';
 import type { AttributeUpdate } from '../../messages/attributes.ts';
 import type { AttributeRequest, ClientIdentity, ClientReply } from '../../messages/client.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
+import { formatMaskRefusal, HIDDEN_VALUE } from '../../model/secrets.ts';
 import { element } from '../../xml/element.ts';
-import { DENIED, isPermitted } from '../client-access.ts';
+import { DENIED, isPermitted, userOf } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
 import { describeAttributeChanges, findNodeIds } from './cib-writes.ts';
@@ -31,7 +33,9 @@ export function handleRequest(
 
   // Each node has the whole table, so a query needs no message.
   if (body.operation === 'query') {
-    const reply = queryValues(turn.state.table, body, turn.env.node.name);
+    const { table, cib } = turn.state;
+    const hidesSecrets = cib !== undefined && !seesSecrets(cib, userOf(identity), hostNow(turn.env));
+    const reply = queryValues(table, body, { localNode: turn.env.node.name, hidesSecrets });
     turn.effects.push({ kind: 'reply', client, request, reply });
     return;
   }
@@ -102,6 +106,10 @@ function validateRequest(
   // `update-both` sets the value and the dampening. Without a value, either update would delete the attribute on the node.
   if ((operation === 'update' || operation === 'update-both') && value === undefined) {
     return { ok: false, refusal: 'invalid', message: 'the request has no value' };
+  }
+
+  if (value === HIDDEN_VALUE) {
+    return { ok: false, refusal: 'invalid', message: formatMaskRefusal(`the value of ${name ?? pattern}`) };
   }
 
   // A pattern adds no name, and its value is counted once.
@@ -179,12 +187,14 @@ function deletePendingRequest(turn: Turn, token: number): void {
 function queryValues(
   table: Table,
   { name, pattern, node }: AttributeRequest,
-  localNode: NodeName,
+  { localNode, hidesSecrets }: { readonly localNode: NodeName; readonly hidesSecrets: boolean },
 ): ClientReply {
   const expression = name === undefined ? parsePattern(pattern ?? '') : undefined;
   const isSelectedName = (attribute: string): boolean =>
     name === undefined ? expression?.test(attribute) === true : attribute === name;
   const isSelectedNode = (host: NodeName): boolean => node === 'all' || host === (node ?? localNode);
+  const show = (attribute: string, value: string | undefined): string | undefined =>
+    hidesSecrets && value !== undefined ? hideNodeAttribute(attribute, value) : value;
 
   const elements = [...table]
     .filter(([attribute]) => isSelectedName(attribute))
@@ -193,7 +203,9 @@ function queryValues(
       [...values.keys()]
         .toSorted()
         .filter(isSelectedNode)
-        .map(host => element('attribute', { name: attribute, value: values.get(host), host })),
+        .map(host =>
+          element('attribute', { name: attribute, value: show(attribute, values.get(host)), host }),
+        ),
     );
 
   // As in Pacemaker, an existing attribute without a value for this node is no error.

@@ -10,6 +10,7 @@ import { createRetryRequest, isAttempting } from '../../cib/retry-note.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, ControllerRequest, Refusal } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
+import { STALLED_NODE } from '../../messages/stalled-node.ts';
 import { formatBundleKey } from '../../model/executor-options.ts';
 import {
   findBundleId,
@@ -186,6 +187,7 @@ function describeCluster({ state, env }: Turn): XmlElement {
       dc,
       quorate: view.quorate,
       'shutting-down': state.shutdown === undefined ? undefined : 'true',
+      [STALLED_NODE]: state.areMessagesStalled ? env.node.name : undefined,
     },
     [...nodes.values()],
   );

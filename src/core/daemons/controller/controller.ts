@@ -103,6 +103,7 @@ export type Event =
       | 'ring-change'
       | 'device-vote'
       | 'down-links'
+      | 'delivery'
       | 'quorum-rules'
       | 'executor-connected'
       | 'executor-disconnected'
@@ -204,6 +205,7 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'quorum-rules':
     case 'down-links':
     case 'device-vote':
+    case 'delivery':
       recordCorosyncFact(turn, event);
       return;
     case 'ring-change':
@@ -484,9 +486,12 @@ function clearNodeCaches(turn: Turn, node: NodeName): void {
   turn.effects.push({ kind: 'send-to-attributes', body }, { kind: 'send-to-fencer', body });
 }
 
-/** The health reads these facts from node attributes. */
-function recordCorosyncFact(turn: Turn, event: EventOf<'quorum-rules' | 'down-links' | 'device-vote'>): void {
-  if (event.kind === 'quorum-rules') recordQuorumRules(turn, event);
+type CorosyncFact = EventOf<'quorum-rules' | 'down-links' | 'device-vote' | 'delivery'>;
+
+/** The health reads these facts from node attributes. A node without messages can write none, so tools query that one. */
+function recordCorosyncFact(turn: Turn, event: CorosyncFact): void {
+  if (event.kind === 'delivery') updateState(turn, { areMessagesStalled: event.isStalled });
+  else if (event.kind === 'quorum-rules') recordQuorumRules(turn, event);
   else if (event.kind === 'down-links') recordDownLinks(turn, event);
   else recordDeviceVote(turn, event);
 }

@@ -33,6 +33,8 @@ export interface ControllerState {
   readonly quorumRules: string | undefined;
   /** The last report of the cluster layer. */
   readonly downLinks: readonly DownLink[];
+  /** See the event `delivery`. Only tools read it. */
+  readonly areMessagesStalled: boolean;
   /** Whether this node has had quorum since the start of this controller. */
   readonly hasHadQuorum: boolean;
   /**
@@ -368,6 +370,7 @@ export const INITIAL_STATE: ControllerState = {
   configuredNodes: [],
   quorumRules: undefined,
   downLinks: [],
+  areMessagesStalled: false,
   hasHadQuorum: false,
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,

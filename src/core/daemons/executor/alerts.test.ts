@@ -6,6 +6,7 @@ import type { AlertCall, ExecutorRequest } from '../../messages/executor.ts';
 
 const createAlert = (recipient: string): AlertCall => ({
   id: 'mail',
+  key: 'mail-1',
   path: '/alert',
   timeout: seconds(5),
   time: instant(0),
@@ -45,7 +46,7 @@ test('an alert agent that exceeds its timeout is killed', () => {
   bench.request(alert());
   bench.advanceTo(5000);
   bench.exit(1, 0);
-  assert.deepEqual(bench.takeLog(), ['spawn 1 /alert 1', 'TERM 1']);
+  assert.deepEqual(bench.takeLog(), ['spawn 1 /alert 1', 'TERM 1', 'alert-ended']);
   assert.deepEqual(bench.messages, ['warning alert mail to ann: timed out after 5000 ms']);
 });
 
@@ -55,7 +56,7 @@ test('at most 50 alert agents run at the same time, and 10000 wait', () => {
   assert.deepEqual(bench.messages, ['err dropping alerts: 10000 are waiting for slow agents']);
   assert.equal(bench.takeLog().filter(line => line.startsWith('spawn')).length, 50);
   bench.exit(1, 0);
-  assert.deepEqual(bench.takeLog(), ['spawn 51 /alert 51', 'log err']);
+  assert.deepEqual(bench.takeLog(), ['alert-ended', 'spawn 51 /alert 51', 'log err']);
   assert.equal(bench.messages.at(-1), 'err dropped 2 alerts');
 });
 
@@ -65,7 +66,7 @@ test('the executor exits when its alert agents have ended, or after 30 s', () =>
   bench.feed({ kind: 'shut-down' });
   assert.deepEqual(bench.takeLog(), ['spawn 1 /alert 1']);
   bench.exit(1, 0);
-  assert.deepEqual(bench.takeLog(), ['exit']);
+  assert.deepEqual(bench.takeLog(), ['alert-ended', 'exit']);
 
   const slow = new ExecutorBench();
   slow.request({ kind: 'alert', alert: { ...createAlert('ann'), timeout: seconds(60) } });

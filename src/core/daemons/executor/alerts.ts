@@ -5,7 +5,7 @@
 
 import { addDuration } from '../../base/time.ts';
 import type { AlertCall } from '../../messages/executor.ts';
-import { hideInText } from '../../model/secrets.ts';
+import { hideInText, hideRecipient } from '../../model/secrets.ts';
 import type { ExecutorEvent } from '../contract.ts';
 import { logRun } from './run-log.ts';
 import { deleteRun, type Run, setRun, type Turn } from './state.ts';
@@ -26,11 +26,7 @@ export function submitAlert(turn: Turn, alert: AlertCall): void {
     return;
   }
 
-  turn.state = {
-    ...turn.state,
-    waitingAlerts: [...waitingAlerts, alert],
-    reportsAlerts: alert.key !== undefined,
-  };
+  turn.state = { ...turn.state, waitingAlerts: [...waitingAlerts, alert] };
 }
 
 export function startAlerts(turn: Turn): void {
@@ -85,20 +81,17 @@ export function reportAlert(turn: Turn, run: AlertRun, report: AlertReport): voi
 
   // The recipient can be a URL with a token.
   const { id, key, environment } = run.alert;
-  const recipient = hideInText(environment.CRM_alert_recipient ?? '');
+  const recipient = hideRecipient(hideInText(environment.CRM_alert_recipient ?? ''));
   const subject = recipient === '' ? `alert ${id}` : `alert ${id} to ${recipient}`;
   // `logRun` logs the agent's stderr at the level `info`, so the outcome is then visible at that level, too.
   const levelOfSuccess = errorOutput === '' ? 'debug' : 'info';
   const level = succeeded ? levelOfSuccess : 'warning';
   logRun(turn, run, { level, subject, outcome, errorOutput });
 
-  // An unknown reply would end a `pacemakerd` up to 0.7.0, which sends no key. The key alone is no proof: another `pacemakerd` can have
-  // connected while the agent ran.
-  if (key !== undefined && turn.state.reportsAlerts)
-    turn.effects.push({
-      kind: 'reply',
-      reply: { kind: 'alert-ended', key, ...(!succeeded && { failure: outcome }) },
-    });
+  turn.effects.push({
+    kind: 'reply',
+    reply: { kind: 'alert-ended', key, ...(!succeeded && { failure: outcome }) },
+  });
 }
 
 const logError = ({ effects }: Turn, text: string): void => {

@@ -87,7 +87,7 @@ test('the executor of an upgrade takes over the verdict', () => {
   const successor = new ExecutorBench();
   successor.request({
     kind: 'take-over',
-    listing: { kind: 'listed', ...listNode(createServing().state, []) },
+    listing: { kind: 'listed', connections: [], ...listNode(createServing().state, []) },
   });
   assert.deepEqual(readVerdict(successor), RISEN);
 });

@@ -30,7 +30,7 @@ const MIN_DAMPENING_MS = 1000;
 
 /** Sends the note and the verdict of a resource to `pacemakerd`. */
 export function reportCheck({ state, effects }: Turn, resource: string): void {
-  if (!state.reportsChecks) return;
+  if (!state.isListed) return;
 
   const note = state.checks.get(resource)?.note;
   const verdict = state.verdicts.get(resource);

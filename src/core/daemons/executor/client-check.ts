@@ -1,6 +1,6 @@
 /**
  * Kills a `pacemakerd` that hangs, so that the init system starts a new one. A working `pacemakerd` sends a ping every few
- * seconds. Earlier versions of `pacemakerd` send no pings, and are not checked.
+ * seconds. The check begins with the first ping.
  */
 import { addDuration, seconds } from '../../base/time.ts';
 import type { Turn } from './state.ts';

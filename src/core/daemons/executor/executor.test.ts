@@ -352,12 +352,6 @@ test('a record of an earlier executor is kept until a probe finds the resource s
   assert.ok(bench.takeFullLog().includes('save web deleted'));
 });
 
-test('a request of a later release is logged and ignored', () => {
-  const bench = new ExecutorBench();
-  bench.request({ kind: 'teleport' });
-  assert.match(bench.messages.join(), /^warning ignored the request teleport/);
-});
-
 test('only the result of a recurring operation has the time of its change', () => {
   const bench = new ExecutorBench();
   bench.request({ kind: 'execute', action: createAction(1, 'start') });

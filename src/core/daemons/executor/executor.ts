@@ -17,6 +17,7 @@
  * 10. The stop of a service succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
  *     The stop of a fence device or of a connection runs no agent.
  * 11. No action waits for the check of a URL, or for a task of a client; see `url-checks.ts`.
+ * 12. A start on a disk first stops the copies of its units that run outside the cluster; see `stray-copies.ts`.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -187,17 +188,8 @@ function handleSpawnFailure(turn: Turn, failure: Extract<Event, { readonly kind:
   else endRun(turn, { ...run, executedNothing: true }, createSpawnFailure(run.action, failure));
 }
 
-/** The next `pacemakerd` can be of another release, so it gets no optional reply before it has shown that it can read one. */
 function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void {
-  turn.state = {
-    ...turn.state,
-    connected,
-    isListed: false,
-    reportsNearMisses: false,
-    reportsChecks: false,
-    reportsAlerts: false,
-    reportsTasks: false,
-  };
+  turn.state = { ...turn.state, connected, isListed: false };
   endClientCheck(turn);
   updateChannels(turn);
 }
@@ -210,7 +202,7 @@ function runEarlyMonitor(turn: Turn, resource: string, reason: string): void {
 function setOptions(turn: Turn, table: ExecutorOptionTable): void {
   // `sendList` and `findExecutorOptions` recognize an empty table by its identity.
   const options = Object.keys(table).length === 0 ? EMPTY_OPTION_TABLE : table;
-  turn.state = { ...turn.state, options, reportsNearMisses: true };
+  turn.state = { ...turn.state, options };
 
   updateAllWatches(turn);
   updateAllChecks(turn);
@@ -219,7 +211,6 @@ function setOptions(turn: Turn, table: ExecutorOptionTable): void {
 
 function runTask(turn: Turn, request: TaskRequest): void {
   const { id, node, task } = request;
-  turn.state = { ...turn.state, reportsTasks: true };
   if (node === undefined) turn.effects.push({ kind: 'run-task', id, task });
   else changeConnection(turn, node, connection => requestRemoteTask(turn, connection, request));
 }
@@ -254,8 +245,6 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       };
       return;
     case 'list':
-      // The reply `check` would end a `pacemakerd` of an earlier release, which lacks this field.
-      if (request.readsChecks) turn.state = { ...turn.state, reportsChecks: true };
       sendList(turn);
       return;
     case 'take-over':
@@ -289,15 +278,8 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       handleConnectionRequest(turn, request);
       return;
     default:
-      ignoreRequest(turn, request);
+      unreachable(request);
   }
-}
-
-/** A `pacemakerd` of a later release can have requests that this executor lacks. They must not end it. */
-function ignoreRequest({ effects }: Turn, request: never): void {
-  const { kind } = request as { readonly kind: string };
-  const text = `ignored the request ${kind}, which this version does not support: restart pacemaker-execd`;
-  effects.push({ kind: 'log', level: 'warning', text });
 }
 
 /** Sends the whole state to a `pacemakerd` that has connected, which brings the history in the CIB up to date from it. */
@@ -310,8 +292,6 @@ function sendList(turn: Turn): void {
     reply: {
       kind: 'listed',
       ...listNode(state, results),
-      answersPings: true,
-      runsTasks: true,
       connections: listConnections(turn),
       // Without this field, `pacemakerd` sends no `set-options` in a cluster that sets no options.
       ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),

@@ -2,13 +2,11 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import {
-  collectOptions,
   type ExecutorOptions,
   type ExecutorOptionTable,
   findExecutorOptions,
   NO_OPTIONS,
 } from '../../model/executor-options.ts';
-import { CHECK_OPTION_NAMES } from '../../model/url-check.ts';
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
@@ -19,18 +17,12 @@ export function getOptions(state: ExecutorState, action: ExecutorAction): Execut
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
     return NO_OPTIONS;
 
-  const usable = action.node === undefined ? options : keepSupportedOptions(state, action.node, options);
-  return action.agent.standard === 'stonith' ? { monitorRetries: usable.monitorRetries ?? 0 } : usable;
-}
+  // A remote daemon that ignores the options would leave their promises unkept.
+  const isSupported =
+    action.node === undefined || state.remoteNodes.get(action.node)?.daemon?.supportsOptions;
+  if (!isSupported) return NO_OPTIONS;
 
-/** Drops the options that the daemon of a remote node would ignore. */
-function keepSupportedOptions(state: ExecutorState, node: string, options: ExecutorOptions): ExecutorOptions {
-  const daemon = state.remoteNodes.get(node)?.daemon;
-  const supported = collectOptions(({ ability }, key) => (daemon?.[ability] ? options[key] : undefined));
-  if (supported.checkAddress === options.checkAddress) return supported;
-
-  // Without its address, the request could reach another site than that of the clients.
-  return collectOptions(({ name }, key) => (CHECK_OPTION_NAMES.includes(name) ? undefined : supported[key]));
+  return action.agent.standard === 'stonith' ? { monitorRetries: options.monitorRetries ?? 0 } : options;
 }
 
 /** Operations after which processes may stay that belong to the service. */

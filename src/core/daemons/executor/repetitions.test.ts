@@ -85,14 +85,6 @@ test('a failed start is not repeated', () => {
   assert.deepEqual(bench.takeLog(), ['result 1 start 0/1']);
 });
 
-test('a pacemakerd that has sent no options gets no near miss', () => {
-  const bench = setUpMonitor(1);
-  bench.feed({ kind: 'connected' });
-  bench.exit(2, 1);
-  bench.advanceTo(11_000);
-  assert.deepEqual(bench.takeLog(), ['spawn 3 web monitor']);
-});
-
 for (const status of [0, 1])
   test(`after a failed stop and the kill, the exit status ${status} of the second stop is the result`, () => {
     const bench = setUp({ killsService: true }, 'stop');

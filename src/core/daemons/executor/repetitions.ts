@@ -127,8 +127,6 @@ function reportNearMiss(turn: Turn, { run, outcome, errorOutput }: FailedRun, co
   const text = `${action.operation} of ${action.resource} ${consequence}`;
   turn.effects.push({ kind: 'log', level: 'warning', text });
 
-  // An unknown reply would end a `pacemakerd` of an earlier release.
-  if (!turn.state.reportsNearMisses) return;
   const { output: _, ...details } = addErrorOutput(run, outcome, errorOutput);
   const duration = durationBetween(startedAt, turn.env.now);
   turn.effects.push({ kind: 'reply', reply: { kind: 'near-miss', action, ...details, duration } });

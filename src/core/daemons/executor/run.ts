@@ -7,16 +7,8 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import {
-  addDuration,
-  type Duration,
-  durationBetween,
-  type Instant,
-  instant,
-  seconds,
-} from '../../base/time.ts';
+import { addDuration, type Duration, durationBetween, instant, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
-import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import {
   RETRY_PAUSE,
   readActionTimeout,
@@ -27,7 +19,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId, ExecutorEvent, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
-import { carryHints, countFailure, endWatch, updateWatch } from './early-monitor.ts';
+import { endWatch, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
 import { getOptions, selectTracking } from './options.ts';
 import {
@@ -36,13 +28,13 @@ import {
   findPrintedReason,
   INTERRUPTED_START,
   interpretExit,
-  isActive,
   type Outcome,
   replaceUndefinedStatus,
   translateOperation,
 } from './outcome.ts';
+import { recordRecurringOutcome } from './recurring-outcomes.ts';
 import { type Kill, logKill, repeatIfAllowed } from './repetitions.ts';
-import { type FinishedAction, reportResult } from './result.ts';
+import { reportResult } from './result.ts';
 import { chooseTrialOperation, describeFailedTrial, hasPassedTrial, needsRouteTrial } from './route-trial.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
@@ -50,20 +42,23 @@ import {
   deleteRun,
   type Ending,
   findActiveRun,
-  formatRecurringKey,
   getQueue,
   type QueuedAction,
-  type Recurring,
   type Run,
   setQueue,
-  setRecurring,
   setRun,
   type Turn,
   takeEffectId,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
+import {
+  describeFailedStrayStop,
+  findNextStrayActions,
+  getCurrentAction,
+  listStrayActions,
+} from './stray-copies.ts';
 import { endCheckForAction, findOutageStart, followRun } from './url-checks.ts';
-import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
+import { addWaitReason, describeRemains, failForRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** The timeout of an action that has none. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -83,6 +78,7 @@ const getTimeout = (action: ExecutorAction): Duration =>
 export function startRun(turn: Turn, queue: string, queued: QueuedAction): void {
   const { action } = queued;
   assert(getQueue(turn.state, queue).running === undefined, 'one action of a resource runs at a time');
+  const strayActions = listStrayActions(turn.state, action);
   recordActionStart(turn, action);
 
   // The watch and the URL check would report the intended change of the service as a failure.
@@ -93,14 +89,32 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
     endCheckForAction(turn, action);
   }
 
-  const deadline = addDuration(turn.env.now, getTimeout(action));
-  const isRouteTrial = needsRouteTrial(turn.state, action);
-  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isRouteTrial });
+  beginAction(turn, queue, queued, strayActions);
+}
+
+/** Runs the first of `strayActions`, or else the action itself. Each has its whole timeout. */
+function beginAction(
+  turn: Turn,
+  queue: string,
+  queued: QueuedAction,
+  strayActions: readonly ExecutorAction[],
+): void {
+  const { now } = turn.env;
+  spawnAgent(turn, {
+    kind: 'action',
+    queue,
+    ...queued,
+    startedAt: now,
+    deadline: addDuration(now, getTimeout(strayActions[0] ?? queued.action)),
+    isRouteTrial: needsRouteTrial(turn.state, queued.action),
+    ...(strayActions.length > 0 && { strayActions }),
+  });
 }
 
 /** Starts the process for a run, which occupies its queue from now on. Each further attempt of an action is such a process, too. */
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
-  const { queue, action } = run;
+  const { queue } = run;
+  const action = getCurrentAction(run);
   const effect = takeEffectId(turn);
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
@@ -124,8 +138,8 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...tracking,
     ...(isVerifiedStop && { timeLeftMs }),
     ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
-    // The host ends the parts of the service that an earlier run of this stop has left.
-    ...(isVerifiedStop && run.remains !== undefined && { repeatsStop: true }),
+    // The host ends the parts of the service that an earlier run of this stop has left. The stop of a stray copy has only one run.
+    ...(isVerifiedStop && (run.remains ?? run.strayActions) !== undefined && { repeatsStop: true }),
     // Without its secrets the agent could fail this stop, and the node would be fenced for a service that has never started.
     ...(isNeedlessStop(turn.state, run) && { needsSecrets: true }),
   });
@@ -133,7 +147,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
 
 /** A fence agent gets none of the cluster's own parameters. A repeated stop gets its share of the time that is left. */
 function selectParameters({ env }: Turn, run: Omit<ActionRun, 'effect'>): ExecutorAction['parameters'] {
-  const { agent, parameters } = run.action;
+  const { agent, parameters } = getCurrentAction(run);
   if (agent.standard === 'stonith') return selectAgentParameters(parameters);
   if (run.remains === undefined) return parameters;
   return { ...parameters, CRM_meta_timeout: String(shareTimeout(run.deadline - env.now)) };
@@ -145,6 +159,12 @@ export function handleExit(
   exit: Extract<ExecutorEvent, { readonly kind: 'exited' }>,
 ): void {
   const { parts, stderr: errorOutput } = exit;
+  if (run.strayActions !== undefined) {
+    const action = getCurrentAction(run);
+    endRun(turn, run, failForRemains(action, interpretExit(action, exit), parts), errorOutput);
+    return;
+  }
+
   const outcome = judgeParts(turn, run, { outcome: interpretExit(run.action, exit), parts, errorOutput });
   // `verify-stop` has found a part of the service, and repeats the stop.
   if (outcome === undefined) return;
@@ -171,6 +191,10 @@ export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: K
 
 /** Ends a run, and either continues its action with another one or records the outcome. `errorOutput` is the agent's stderr. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
+  if (run.strayActions !== undefined) {
+    endStrayAction(turn, run, agentOutcome, errorOutput);
+    return;
+  }
   if (run.isRouteTrial) {
     endRouteTrial(turn, { ...run, isRouteTrial: false }, agentOutcome, errorOutput);
     return;
@@ -187,6 +211,29 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
 
   const trusted = distrustProbe(turn, run.action, outcome);
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
+}
+
+/** Continues a start after the monitor or the stop of a stray copy, or fails it. */
+function endStrayAction(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput: string): void {
+  const { effect, queue, action, queuedAt, startedAt, deadline, strayActions = [] } = run;
+  const strayRun = { ...run, action: getCurrentAction(run) };
+  const outcome = getFinalOutcome(strayRun, agentOutcome, errorOutput) ?? CANCELLED;
+  logActionRun(turn, strayRun, outcome, errorOutput);
+
+  const next = findNextStrayActions(strayActions, outcome);
+  if (next !== undefined && !run.isInterrupted) {
+    deleteRun(turn, effect);
+    beginAction(turn, queue, { action, queuedAt }, next);
+    return;
+  }
+
+  const failure = run.isInterrupted ? INTERRUPTED_START : describeFailedStrayStop(strayRun.action, outcome);
+  endRun(
+    turn,
+    { kind: 'action', effect, queue, action, queuedAt, startedAt, deadline },
+    failure,
+    errorOutput,
+  );
 }
 
 /** The trial and the start share one result, and on this host one timeout. On a remote node, each has the whole timeout. */
@@ -298,61 +345,6 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   reportResult(turn, { action, outcome, queuedAt, startedAt });
 }
 
-interface RecurringOutcome {
-  readonly outcome: Outcome;
-  readonly errorOutput: string;
-  /** The time of the last good answer, if the service has not served its URL since then. */
-  readonly servedAt: Instant | undefined;
-}
-
-/** Reports the outcome of a recurring operation if it has changed, and sets the time of the next run. */
-function recordRecurringOutcome(turn: Turn, run: ActionRun, ended: RecurringOutcome): void {
-  const { outcome, errorOutput, servedAt } = ended;
-  const key = formatRecurringKey(run.action);
-  const recurring = getQueue(turn.state, run.queue).recurring.get(key);
-  // An operation that was deleted during its run must not be scheduled again.
-  if (recurring === undefined) return;
-
-  const { action, reported, misses, hints } = recurring;
-  const isSame = reported !== undefined && isSameOutcome(reported, outcome);
-  // `early-monitor` counts the failures of a service. A failure that lasts for several runs is only one.
-  if (!isSame) countFailure(turn, run.action, outcome);
-
-  // An agent that prints the same in each run would fill the log. With `misses`, `monitor-retries` has repeated a failed run, and the log
-  // needs the outcome that has counted.
-  const isWorthLogging = !isSame || misses !== undefined || recurring.errorOutput !== errorOutput;
-  if (isWorthLogging) logActionRun(turn, run, outcome, errorOutput);
-
-  // Only a failure is dated back to the last good answer of the URL.
-  const onset = dateOnset(run, recurring, isActive(outcome) ? undefined : servedAt);
-  const times = { ...onset, startedAt: run.startedAt, changedAt: turn.env.now };
-  // Each result is a write to the CIB of all nodes, so an unchanged outcome is not reported again.
-  const result = isSame ? reported : reportResult(turn, { action, outcome, ...times });
-
-  const next = { action, nextAt: addDuration(turn.env.now, action.interval), reported: result, errorOutput };
-  setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
-}
-
-/**
- * The times from which the record of events counts a downtime: the hint, or else one interval before `queuedAt`. `servedAt` is present if
- * the service has not served its URL since then, although its monitors have succeeded.
- */
-function dateOnset(
-  { action, queuedAt }: ActionRun,
-  { misses, hints }: Recurring,
-  servedAt: Instant | undefined,
-): Pick<FinishedAction, 'queuedAt' | 'hintedAt'> {
-  const dueAt = misses?.since ?? queuedAt;
-  if (servedAt === undefined) return { queuedAt: dueAt, hintedAt: hints?.openSince ?? hints?.lateSince };
-  return { queuedAt: instant(Math.min(dueAt, servedAt + action.interval)) };
-}
-
-/** Exit reasons often have a time or a process id, so only that of `verify-stop` counts: the health warns of it. */
-const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
-  left.status === right.status &&
-  left.exitStatus === right.exitStatus &&
-  (left.exitReason === NO_PARTS_REASON) === (right.exitReason === NO_PARTS_REASON);
-
 function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatus }: Outcome): void {
   const deviceStarted = status === EXECUTION.done && exitStatus === OCF.ok;
   setQueue(turn, queue, { ...getQueue(turn.state, queue), deviceStarted });
@@ -368,10 +360,12 @@ export function interruptStart(turn: Turn, resource: string): void {
   if (run === undefined || run.ending !== undefined) return;
 
   // The start may have ended since the request, and an interrupted stop would have the node fenced. The fencer interrupts only
-  // the test of a device that a fencing needs.
+  // a test or an `on`, for a fencing.
   if (run.action.operation !== 'start' && run.action.asker !== 'fencer') return;
 
-  const earliestEnd = Math.max(turn.env.now, run.startedAt + MIN_START_TIME);
+  // An `on` gets no time to finish: its host has been confirmed as off, for example.
+  const minTime = run.action.operation === 'on' ? 0 : MIN_START_TIME;
+  const earliestEnd = Math.max(turn.env.now, run.startedAt + minTime);
   setRun(turn, {
     ...run,
     isInterrupted: true,
@@ -441,7 +435,7 @@ function abandonRun(turn: Turn, run: Run): void {
 
   if (run.kind === 'metadata') finishMetadataRun(turn, run, undefined, 'timed out');
   else if (run.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: 'timed out' });
-  else endRun(turn, run, createTimeout(getTimeout(run.action)));
+  else endRun(turn, run, createTimeout(getTimeout(getCurrentAction(run))));
 }
 
 function describeRun(run: Run): string {

@@ -22,14 +22,6 @@ export interface ExecutorState {
   readonly connected: boolean;
   /** Whether the connected `pacemakerd` has got the reply `listed`. */
   readonly isListed: boolean;
-  /** Whether the connected `pacemakerd` has sent `set-options`. */
-  readonly reportsNearMisses: boolean;
-  /** Whether that `pacemakerd` has sent `readsChecks`. An unknown reply would end a `pacemakerd` of an earlier release. */
-  readonly reportsChecks: boolean;
-  /** Whether that `pacemakerd` has sent an alert with a `key`, for the same reason. */
-  readonly reportsAlerts: boolean;
-  /** Whether that `pacemakerd` has sent `run-task`, for the same reason. */
-  readonly reportsTasks: boolean;
   readonly options: ExecutorOptionTable;
   /** The URL check of each resource; see `url-checks.ts`. */
   readonly checks: ReadonlyMap<string, Check>;
@@ -189,6 +181,8 @@ export type Run = {
       readonly isInterrupted?: true;
       /** The agent runs the trial before the start of a route; see `route-trial.ts`. */
       readonly isRouteTrial?: boolean;
+      /** The actions that must still precede this start. The agent runs the first; see `stray-copies.ts`. */
+      readonly strayActions?: readonly ExecutorAction[];
       readonly flightRecord?: FlightRecord;
       /** The number of failed runs of a probe or a stop so far. */
       readonly misses?: number;
@@ -226,10 +220,6 @@ export const INITIAL_STATE: ExecutorState = {
   ...NO_WORK,
   connected: false,
   isListed: false,
-  reportsNearMisses: false,
-  reportsChecks: false,
-  reportsAlerts: false,
-  reportsTasks: false,
   options: EMPTY_OPTION_TABLE,
   watched: new Set(),
   remoteNodes: new Map(),

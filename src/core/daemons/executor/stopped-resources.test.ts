@@ -25,9 +25,7 @@ const OPERATIONS = {
 function replaceExecutor(old: ExecutorBench, how: string): ExecutorBench {
   const [bench, listing] = [new ExecutorBench(), listNode(old.state, [])];
   bench.feed({ kind: 'started', activeResources: listing.begun });
-  if (how === 'upgrade') bench.request({ kind: 'take-over', listing });
-  if (how === 'upgrade-from-0.5.0')
-    bench.request({ kind: 'take-over', listing: { ...listing, stopped: undefined } });
+  if (how === 'upgrade') bench.request({ kind: 'take-over', listing: { ...listing, connections: [] } });
   return bench;
 }
 
@@ -61,7 +59,6 @@ for (const steps of [
   'probe 7, start missing, stop missing, start missing, stop missing',
   'probe 7, start denied, stop denied, probe denied, stop denied',
   'probe 7, upgrade, start missing, upgrade, stop missing',
-  'probe 7, upgrade-from-0.5.0, start missing, stop missing',
 ])
   test(`the stop succeeds without a kill: ${steps}`, () => {
     const bench = play(steps, { killsService: true });
@@ -91,7 +88,6 @@ for (const [reason, steps] of Object.entries({
   'the executor has crashed': 'probe 7, crash, start missing, stop missing',
   'a start was interrupted': 'probe 7, start, crash, probe 7, start missing, stop missing',
   'the previous executor had no proof': 'probe 1, upgrade, start missing, stop missing',
-  'an executor of 0.5.0 has started it': 'probe 7, start 0, upgrade-from-0.5.0, start missing, stop missing',
 }))
   test(`the stop fails if ${reason}`, () => assert.equal(hasStopped(play(steps)), false));
 

@@ -17,7 +17,7 @@
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
-import type { ExecutorAction, NodeListing, StopProof } from '../../messages/executor.ts';
+import type { StopProof } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import { triesStop } from './route-trial.ts';
@@ -101,15 +101,4 @@ export function setStopProof(turn: Turn, resource: string, proof: StopProof | un
   const stoppedResources =
     proof === undefined ? withoutEntry(proofs, resource) : withEntry(proofs, resource, proof);
   turn.state = { ...turn.state, stoppedResources };
-}
-
-/**
- * An executor of 0.5.0 lists no proofs. A resource that it has used and not left active is stopped, or its probe has failed.
- * In that case the DC orders a stop before any start, and the result of that stop replaces the entry.
- */
-export function readStopProofs({ stopped, known, begun }: NodeListing): ReadonlyMap<string, StopProof> {
-  if (stopped !== undefined) return new Map(stopped);
-  const active = new Set(begun.map(({ resource }) => resource));
-  const isInactive = (action: ExecutorAction) => isClusterService(action) && !active.has(action.resource);
-  return new Map(known.filter(isInactive).map(({ resource }) => [resource, 'stopped']));
 }

@@ -24,7 +24,6 @@ import {
   setRecurring,
   type Turn,
 } from './state.ts';
-import { readStopProofs } from './stopped-resources.ts';
 
 /** The time between the first runs of two recurring operations, so that not all agents start at the same time. */
 const START_SPACING_MS = 20;
@@ -33,8 +32,7 @@ const isResultOf = (action: ExecutorAction, { action: { asker, call } }: Executo
   action.asker === asker && action.call === call;
 
 export const canBeTakenOver = (listing: ExecutorListing): boolean =>
-  isIdle(listing) &&
-  (listing.connections ?? []).every(connection => isIdle(connection) && isSteady(connection));
+  isIdle(listing) && listing.connections.every(connection => isIdle(connection) && isSteady(connection));
 
 /** A daemon that is shutting down exits when its connection ends. */
 const isSteady = ({ phase, shutdown }: ConnectionListing): boolean =>
@@ -52,7 +50,7 @@ export function takeOver(turn: Turn, listing: ExecutorListing): void {
 
   turn.state = { ...turn.state, options: listing.options ?? turn.state.options };
   takeOverNode(turn, listing, listing.begun.filter(isConnectionAction));
-  for (const connection of listing.connections ?? []) takeOverConnection(turn, connection);
+  for (const connection of listing.connections) takeOverConnection(turn, connection);
 }
 
 function takeOverConnection(turn: Turn, listing: ConnectionListing): void {
@@ -77,7 +75,7 @@ function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly Execut
   turn.state = {
     ...turn.state,
     activeResources,
-    stoppedResources: readStopProofs(listing),
+    stoppedResources: new Map(listing.stopped),
     verdicts: new Map(listing.verdicts),
   };
   for (const action of known) recordResourceAction(turn, action);

@@ -221,21 +221,16 @@ test('another URL is requested at once, and its silence restarts nothing', () =>
   assert.deepEqual(bench.play(...repeat('silent', 9)), ['check not-serving is silent']);
 });
 
-test('a pacemakerd of 0.6.0 gets no note', () => {
-  const bench = new CheckBench({}, { readsChecks: false });
-  assert.deepEqual(bench.play('serves', ...repeat('error', 3)), []);
+test('a new pacemakerd gets no note before its listing', () => {
   const upgraded = new CheckBench();
   upgraded.feed({ kind: 'disconnected' });
   upgraded.feed({ kind: 'connected' });
   assert.deepEqual(upgraded.play('serves'), []);
 });
 
-function monitorRemoteService(
-  daemon: { readonly checksUrls?: true; readonly takesCheckSettings?: true },
-  options = {},
-) {
-  const bench = openConnection({ version: '1.1', supportsOptions: true, ...daemon });
-  bench.request({ kind: 'list', readsChecks: true });
+function monitorRemoteService(daemon: { readonly supportsOptions?: true }, options = {}) {
+  const bench = openConnection({ version: '1.1', ...daemon });
+  bench.request({ kind: 'list' });
   bench.request({ kind: 'set-options', options: { web: { checkUrl: URL, ...options } } });
   bench.orderService(10, 'monitor', { interval: INTERVAL });
   bench.acceptCall()(OCF.ok);
@@ -243,7 +238,7 @@ function monitorRemoteService(
 }
 
 test('the daemon of a remote node requests the URL, and its holder keeps the note', () => {
-  const bench = monitorRemoteService({ checksUrls: true });
+  const bench = monitorRemoteService({ supportsOptions: true });
   assert.ok(!bench.log.some(line => line.startsWith('request-url')), 'the holder requests the URL itself');
   const { id, request } = bench.takeRequest('request-url');
   assert.deepEqual(request, { url: URL, timeoutMs: 10_000, waitMs: 10_000 });
@@ -254,7 +249,7 @@ test('the daemon of a remote node requests the URL, and its holder keeps the not
 });
 
 test('a request whose reply is lost is repeated after 30 s', () => {
-  const bench = monitorRemoteService({ checksUrls: true });
+  const bench = monitorRemoteService({ supportsOptions: true });
   const counts = [1, 2, 3].map(round => {
     bench.advanceTo(round * INTERVAL);
     bench.acceptCall()(OCF.ok);
@@ -263,7 +258,7 @@ test('a request whose reply is lost is repeated after 30 s', () => {
   assert.deepEqual(counts, [1, 1, 2]);
 });
 
-test('a daemon of 0.6.0 gets no request, and its service no note', () => {
+test("Pacemaker's daemon gets no request, and its service no note", () => {
   const bench = monitorRemoteService({});
   assert.ok(!bench.requests.some(({ kind }) => kind === 'request-url'));
   assert.ok(!bench.replies.some(({ kind }) => kind === 'check'));
@@ -271,16 +266,11 @@ test('a daemon of 0.6.0 gets no request, and its service no note', () => {
 
 test('a daemon gets the address and the times, and sends several outcomes for one request', () => {
   const options = { checkAddress: '10.0.0.5', checkTimeoutMs: 1000, ...RESTART };
-  const bench = monitorRemoteService({ checksUrls: true, takesCheckSettings: true }, options);
+  const bench = monitorRemoteService({ supportsOptions: true }, options);
   const { id, request } = bench.takeRequest('request-url');
   assert.deepEqual(request, { url: URL, address: '10.0.0.5', timeoutMs: 1000, waitMs: 20_000 });
 
   for (const kind of repeat('overdue', 3))
     bench.receive({ kind: 'reply', id, code: 0, call: 0, answer: { kind, text: '' } });
   assert.equal(bench.replies.at(-1).note.state, 'not-serving');
-});
-
-test('a daemon of 0.7.0 gets no request that needs check-address', () => {
-  const bench = monitorRemoteService({ checksUrls: true }, { checkAddress: '10.0.0.5' });
-  assert.ok(!bench.requests.some(({ kind }) => kind === 'request-url'));
 });

@@ -9,6 +9,7 @@
  * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started or found active.
  */
 import { addDuration, durationBetween, milliseconds } from '../../base/time.ts';
+import type { ExecutorAction } from '../../messages/executor.ts';
 import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
@@ -103,8 +104,18 @@ function judgeStop(
     return undefined;
   }
 
-  // The time is up. After a successful stop, the service would start on another node beside its remains.
-  return hasSucceeded
+  // The time is up.
+  return failForRemains(run.action, outcome, parts);
+}
+
+/** After a successful stop, the service would start again beside its remains. */
+export function failForRemains(
+  { operation }: ExecutorAction,
+  outcome: Outcome,
+  parts: readonly string[] = [],
+): Outcome {
+  const hasLeftParts = operation === 'stop' && outcome.exitStatus === OCF.ok && parts.length > 0;
+  return hasLeftParts
     ? addReason({ ...outcome, exitStatus: OCF.unknownError }, describeRemains(parts))
     : outcome;
 }
@@ -125,7 +136,7 @@ function judgeProbe(
 }
 
 /** A change of this reason is a new result. So a failure does not get it: it would count twice. */
-export function addNoPartsReason({ action }: ActionRun, outcome: Outcome): Outcome {
+function addNoPartsReason({ action }: ActionRun, outcome: Outcome): Outcome {
   const isActive = action.operation !== 'stop' && REGULAR_STATUSES.includes(outcome.exitStatus);
   return isActive && (isProbeAction(action) || isExpected(action, outcome))
     ? { ...outcome, exitReason: NO_PARTS_REASON }

@@ -21,7 +21,7 @@ import {
   seconds,
 } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import type { ExecutorResult } from '../../messages/executor.ts';
+import { type ExecutorResult, formatFencerQueue } from '../../messages/executor.ts';
 import { RETRY_PAUSE, shouldRetry } from '../../model/fence-parameters.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
 import { createAgentParameters, type Device, getActionLimit, getAgentAction, remapAction } from './device.ts';
@@ -85,7 +85,7 @@ function findFailure(
       : undefined;
   }
 
-  // A fencing has priority over this test of the device; see `power-status.ts`.
+  // A fencing has priority over this call; see `power-status.ts` and `power-on.ts`.
   if (isAbandoned) return fail('the result is no longer needed');
 
   // The device or the executor can be back at the end of a delay.
@@ -131,7 +131,9 @@ function startAgent(turn: Turn, call: AgentCall, device: Device): void {
     phase: { kind: 'running', number, since: now, until },
   });
 
-  if (purpose.kind === 'run') log(turn, 'notice', `starting ${action} of ${target} with device ${device.id}`);
+  const isSplit = purpose.kind === 'run' && purpose.isSplit;
+  if (purpose.kind === 'run' || purpose.kind === 'power-on')
+    log(turn, 'notice', `starting ${action} of ${target} with device ${device.id}`);
   turn.effects.push({
     kind: 'send-to-executor',
     request: {
@@ -141,7 +143,7 @@ function startAgent(turn: Turn, call: AgentCall, device: Device): void {
         call: number,
         resource: device.id,
         agent: { standard: 'stonith', type: device.agent },
-        operation: getAgentAction(device, action),
+        operation: isSplit ? 'off' : getAgentAction(device, action),
         interval: milliseconds(0),
         timeout,
         // `list` and `monitor` are about the device itself, and have no target.
@@ -149,6 +151,18 @@ function startAgent(turn: Turn, call: AgentCall, device: Device): void {
       },
     },
   });
+}
+
+/** The call gets no further attempt. If its agent runs, the call ends with the result of the interruption. */
+export function abandonCall(turn: Turn, call: AgentCall): void {
+  if (call.isAbandoned) return;
+  if (call.phase.kind === 'running') interruptAgent(turn, call.phase.number);
+  replaceCall(turn, { ...call, isAbandoned: true });
+}
+
+export function interruptAgent({ effects }: Turn, number: number): void {
+  const request = { kind: 'interrupt-start', resource: formatFencerQueue(number) } as const;
+  effects.push({ kind: 'send-to-executor', request });
 }
 
 export const findRunningCall = ({ state }: Turn, number: number): AgentCall | undefined =>
@@ -166,9 +180,11 @@ export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall
   const elapsed = call.elapsed + durationBetween(call.phase.since, now);
   const attempts = { ...call, status: result.status, elapsed };
 
+  const runsOnce = call.purpose.kind === 'power-on' && !call.purpose.powerOn.isOfLevel;
   // A device that was removed during the attempt gets no further one. A reboot that runs as `off` has the retries of `off`.
   const isRetried =
     !outcome.ok &&
+    !runsOnce &&
     device !== undefined &&
     shouldRetry(device.parameters, remapAction(device, call.action), attempts);
   if (!isRetried) return { ...endCall(turn, call, outcome, result.output), exitStatus: result.exitStatus };

@@ -6,7 +6,7 @@
 import { compareText } from '../../base/text.ts';
 import type { Levels } from '../../cib/fencing-levels.ts';
 import type { FencingAction } from '../../messages/client.ts';
-import type { OfferedDevice } from '../../messages/fencer.ts';
+import type { FenceRun, OfferedDevice } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
 
@@ -136,6 +136,26 @@ export const isLastStep = ({ attempts, attemptIndex, stepIndex }: Plan): boolean
   stepIndex + 1 === attempts[attemptIndex]?.length;
 
 export const completeStep = (plan: Plan): Plan => ({ ...plan, stepIndex: plan.stepIndex + 1 });
+
+export const completeAttempt = (plan: Plan): Plan => ({
+  ...plan,
+  stepIndex: plan.attempts[plan.attemptIndex]?.length ?? 0,
+});
+
+/**
+ * For the last `off` of a reboot with several devices: the peers that run the remaining steps `on` after the result. Returns `undefined`
+ * for any other step, and if one of these peers has not offered that. The steps then run before the result.
+ */
+export function assignPowerOns(plan: Plan, participants: Participants): FenceRun['powerOns'] {
+  const remaining = plan.attempts[plan.attemptIndex]?.slice(plan.stepIndex + 1) ?? [];
+  if (getCurrentStep(plan)?.action !== 'off' || !remaining.every(({ mayFail }) => mayFail)) return undefined;
+
+  const users = remaining.flatMap(
+    (_, i) => selectPeer({ ...plan, stepIndex: plan.stepIndex + 1 + i }, participants) ?? [],
+  );
+  if (users.length === 0 || !users.every(({ offered }) => offered.switchesOnLater)) return undefined;
+  return users.map(({ peer, offered }) => ({ peer, device: offered.device }));
+}
 
 /** Continues with the next attempt, unless the step may fail. */
 export function failStep(plan: Plan): Plan {

@@ -18,6 +18,7 @@ import { OFFER_INTERVAL } from './device-queries.ts';
 import { isPresent, startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
 import { getDefaultTimeout, multicast, multicastEntry, type Turn } from './turn.ts';
+import { getTwoNodeDelay } from './two-node-delay.ts';
 
 /** Time for the first offer of a peer. */
 const OFFER_TIMEOUT = seconds(10);
@@ -49,7 +50,8 @@ export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: Fe
   const { currentRun, plan, ...rest } = fencing;
   const delegate = currentRun.peer;
   if (ok) {
-    setFencing(turn, { ...rest, delegate, plan: planning.completeStep(plan) });
+    const completed = currentRun.isLast ? planning.completeAttempt(plan) : planning.completeStep(plan);
+    setFencing(turn, { ...rest, delegate, plan: completed });
     return;
   }
 
@@ -304,15 +306,19 @@ function orderRun(
   const maxWait = timeout;
 
   // A requested delay decides a fencing race, so only the first run has it. A negative one disables the delays of all devices.
-  const requestedDelay = request?.delay ?? 0;
+  const requestedDelay = request?.delay || (action === 'on' ? 0 : getTwoNodeDelay(turn, target));
   const delay = runCount === 0 || requestedDelay < 0 ? requestedDelay : 0;
+
+  // The services need not wait for the steps `on` of a level.
+  const powerOns = planning.assignPowerOns(plan, { offers: fencing.offers, peers: turn.state.peers, target });
+  const isLast = planning.isLastStep(plan) || powerOns !== undefined;
 
   // With an earlier deadline, a second peer would use the device while the agent of the first still runs.
   const maxDuration = Math.max(delay, 0) + offered.delay + maxWait + addTimeoutMargin(timeout);
   setFencing(turn, {
     ...fencing,
     runCount: runCount + 1,
-    currentRun: { peer, until: addDuration(turn.env.now, milliseconds(maxDuration)) },
+    currentRun: { peer, until: addDuration(turn.env.now, milliseconds(maxDuration)), isLast },
   });
 
   multicast(turn, {
@@ -329,7 +335,8 @@ function orderRun(
     requestedAction: action,
     client,
     // If this node leaves during the last step, the peer that runs it sends the result.
-    last: planning.isLastStep(plan),
+    last: isLast,
+    ...(powerOns === undefined ? {} : { powerOns }),
     // The first run determines the incarnation. Later ones repeat it for the peers that have joined since.
     ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
   });

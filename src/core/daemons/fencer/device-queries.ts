@@ -30,6 +30,7 @@ import {
   unfencesAutomatically,
 } from './device.ts';
 import { isMetadataPending, requestMetadata } from './placement.ts';
+import { isInterruptingPowerOn } from './power-on.ts';
 import type { DeviceCheck, DeviceQuery, TargetCheck } from './state.ts';
 import { parseTargetList } from './target-list.ts';
 import { findDevice, getDefaultTimeout, getDevices, log, type Turn } from './turn.ts';
@@ -81,6 +82,9 @@ function advanceQuery(turn: Turn, query: DeviceQuery): DeviceQuery | undefined {
   // is due, because the coordinator stops waiting soon after that.
   const isOfferDue = query.nextOfferAt <= turn.env.now;
   if (query.checks === undefined && !isOfferDue && !isPrepared(turn)) return query;
+
+  // The coordinator waits for this offer. Without that, the `off` of another peer could precede the end of an `on` of this node.
+  if (!isOfferDue && isInterruptingPowerOn(turn.state)) return query;
 
   const checks = query.checks ?? startChecks(turn, query);
   const isPartial = [...checks.values()].some(check => typeof check === 'object');
@@ -249,7 +253,7 @@ function createOffer({ state, env }: Turn, device: Device, { target }: DeviceQue
     verified: isVerified(findNodeState(state.cib, env.node.name), device.id),
     priority: Number(device.parameters.priority ?? 0) || 0,
     unfencesAutomatically: unfencesAutomatically(device),
-    ...(staysOff(device) ? { staysOff: true } : {}),
+    ...(staysOff(device) ? { staysOff: true } : { switchesOnLater: true }),
     timeouts,
     delay: milliseconds(getDelayRange(device, target).max),
   };

@@ -39,6 +39,8 @@ export interface AgentMetadata {
   readonly actionsOnTarget: readonly string[];
   /** `automatic`: the action `on` of every such device is needed to unfence a node. */
   readonly unfencesAutomatically: boolean;
+  /** The default of the parameter `method`: `onoff` or `cycle`. */
+  readonly defaultMethod?: string;
 }
 
 export interface TargetList {
@@ -65,9 +67,15 @@ export function readMetadata(metadata: XmlElement): AgentMetadata {
   const getNames = (elements: readonly XmlElement[]) =>
     elements.map(element => attribute(element, 'name') ?? '');
   const findActions = (flag: string) => getNames(actions.filter(action => isTrue(attribute(action, flag))));
+
+  const parameters = childrenNamed(child(metadata, 'parameters') ?? metadata, 'parameter');
+  const method = parameters.find(parameter => attribute(parameter, 'name') === 'method');
+  const content = method && child(method, 'content');
+  const defaultMethod = content && attribute(content, 'default');
   return {
     actions: getNames(actions),
-    parameters: getNames(childrenNamed(child(metadata, 'parameters') ?? metadata, 'parameter')),
+    parameters: getNames(parameters),
+    ...(defaultMethod === undefined ? {} : { defaultMethod }),
     actionsOnTarget: findActions('on_target'),
     // `required` is the older name.
     unfencesAutomatically: [...findActions('automatic'), ...findActions('required')].includes('on'),
@@ -183,21 +191,21 @@ export function getActionLimit({ parameters }: Device): number {
   return limit < 0 ? Number.POSITIVE_INFINITY : limit || 1;
 }
 
-/**
- * A random delay between `pcmk_delay_base` (one value, or a map by node) and `pcmk_delay_max` is used. The maximum also
- * limits the base.
- */
+/** `pcmk_delay_base` has one value, or a map by node. Returns `undefined` if it has no valid value for the target. */
+export function readBaseDelay({ parameters }: Device, target: NodeName): Duration | undefined {
+  const text = parameters.pcmk_delay_base ?? '';
+  const entries = [...text.matchAll(/([^\s;:=]+)[:=]([^\s;]+)/g)];
+  const value = /[:=]/.test(text) ? entries.find(([, node]) => isSameNodeName(node, target))?.[2] : text;
+  return value ? parseInterval(value) : undefined;
+}
+
+/** A random delay between `pcmk_delay_base` and `pcmk_delay_max` is used. The maximum also limits the base. */
 export function getDelayRange(
-  { parameters }: Device,
+  device: Device,
   target: NodeName,
 ): { readonly base: number; readonly max: number } {
-  const text = parameters.pcmk_delay_base ?? '';
-  const targetDelay = [...text.matchAll(/([^\s;:=]+)[:=]([^\s;]+)/g)].find(([, node]) =>
-    isSameNodeName(node, target),
-  )?.[2];
-
-  const base = parseInterval(targetDelay ?? (/[:=]/.test(text) ? '0' : text)) ?? 0;
-  const max = parseInterval(parameters.pcmk_delay_max ?? '0') || base;
+  const base = readBaseDelay(device, target) ?? 0;
+  const max = parseInterval(device.parameters.pcmk_delay_max ?? '0') || base;
   return { base: Math.min(base, max), max };
 }
 

@@ -13,6 +13,7 @@
  *    sends the result.
  * 6. Each peer announces a result once.
  * 7. A reboot never runs `on` with a device that unfences: only the node itself may get its storage back, after it has rejoined.
+ * 8. A reboot can be reported after its `off`. The `on` then follows, and is no part of the fencing (`power-on.ts`).
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -63,6 +64,7 @@ import {
   setPlacement,
   updatePlacement,
 } from './placement.ts';
+import { advancePowerOns, finishPowerOn, getPowerOnDeadline, interruptStrayPowerOns } from './power-on.ts';
 import { finishPowerTest, interruptPowerTests } from './power-status.ts';
 import { handleFenceOrder, handleRequest } from './requests.ts';
 import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
@@ -107,6 +109,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   let ended: readonly EndedCall[] = [];
   do {
     for (const call of ended) finishCall(turn, call);
+    advancePowerOns(turn);
     advanceDeviceQueries(turn);
     ended = advanceAgentCalls(turn);
   } while (ended.length > 0);
@@ -118,7 +121,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 /** Time of the next `tick`. */
 export function deadline(state: State): Instant | undefined {
   const { deviceQueries, deviceWatches, coordinated, agentCalls } = state;
-  let first = state.selfTestAt;
+  let first = earliest(state.selfTestAt, getPowerOnDeadline(state));
   for (const { testAt } of deviceWatches.values()) first = earliest(first, testAt);
   for (const { nextOfferAt } of deviceQueries) first = earliest(first, nextOfferAt);
   for (const { awaitedOffers, currentRun, selfFencing } of coordinated.values()) {
@@ -182,15 +185,17 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
-function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: EventOf<'membership'>): void {
+function handleMembership(turn: Turn, event: EventOf<'membership'>): void {
+  const { members, quorate } = event;
   const { peers: previousPeers } = turn.state;
-  const peers = unsorted.toSorted();
+  const peers = event.peers.toSorted();
   const names = members.map(({ name }) => name);
 
   // While this partition had no quorum, a target can have joined another one, and started services there.
   const hasRegainedQuorum = quorate && !turn.state.quorate;
   if (hasRegainedQuorum) outdateFencings(turn, () => true);
-  updateState(turn, { peers, members: names, quorate });
+  const configuredNodes = event.configuredNodes.map(({ name }) => name);
+  updateState(turn, { peers, members: names, quorate, configuredNodes });
 
   const lostPeers = previousPeers.filter(peer => !peers.includes(peer));
   handleLostPeers(turn, lostPeers);
@@ -262,6 +267,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
         if (action.asker === 'fencer' && findRunningCall(turn, action.call) === undefined)
           acknowledge(turn, result);
       }
+      interruptStrayPowerOns(turn, reply.running);
       return;
     case 'result': {
       acknowledge(turn, reply.result.result);
@@ -287,7 +293,8 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
 
 function finishCall(turn: Turn, ended: EndedCall): void {
   const { purpose, device } = ended.call;
-  if (purpose.kind === 'run') finishRun(turn, purpose.order, ended.outcome);
+  if (purpose.kind === 'run') finishRun(turn, purpose, ended.outcome);
+  else if (purpose.kind === 'power-on') finishPowerOn(turn, purpose.powerOn, ended);
   else if (purpose.kind === 'query') finishCheck(turn, ended);
   else if (purpose.kind === 'self-test') recordDeviceResult(turn, device, ended.outcome);
   else if (purpose.kind === 'watch') finishWatchTest(turn, device, ended.outcome);

@@ -6,8 +6,10 @@ import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { addAgentCall } from './agent-calls.ts';
 import { chooseDelay, type Device, runsOnlyOnTarget } from './device.ts';
+import { addPowerOnAfterRun } from './power-on.ts';
 import { resetHost } from './self-fencing.ts';
 import { recordDeviceResult } from './self-test.ts';
+import { splitsReboot } from './split-agents.ts';
 import type { Outcome } from './state.ts';
 import { findDevice, log, multicast, type Turn } from './turn.ts';
 
@@ -41,16 +43,24 @@ function scheduleRun(turn: Turn, order: FenceRun, device: Device): void {
   const startBy = addDuration(startAt, timeout);
   // No agent may run after the coordinator has stopped waiting for it.
   const endBy = addDuration(startBy, milliseconds(maxWait));
-  const purpose = { kind: 'run', order } as const;
+
+  // A node that switches itself off could not run the `on`.
+  const isSplit = action === 'reboot' && splitsReboot(device) && !isSameNodeName(target, order.peer);
+  const purpose = { kind: 'run', order, isSplit } as const;
   addAgentCall(turn, { purpose, device: device.id, action, target, timeout, startBy, endBy }, startAt);
 }
 
-export function finishRun(turn: Turn, order: FenceRun, outcome: Outcome): void {
+export function finishRun(
+  turn: Turn,
+  { order, isSplit }: { readonly order: FenceRun; readonly isSplit: boolean },
+  outcome: Outcome,
+): void {
   const { target, action, device } = order;
   if (outcome.ok) recordDeviceResult(turn, device, outcome);
   const outcomeText = outcome.ok ? 'succeeded' : `failed: ${outcome.message}`;
   log(turn, outcome.ok ? 'info' : 'warning', `${action} of ${target} with device ${device} ${outcomeText}`);
   multicastRunResult(turn, order, outcome);
+  if (isSplit && outcome.ok) addPowerOnAfterRun(turn, order);
 }
 
 export const refuseRun = (turn: Turn, order: FenceRun, message: string): void =>

@@ -18,6 +18,7 @@ import { hostNow } from '../host-clock.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
+import { cancelPowerOns, updatePowerOns } from './power-on.ts';
 import { updateDeviceWatches } from './silent-devices.ts';
 import type { FencingOperation, Outcome } from './state.ts';
 import { log, multicast, multicastEntry, type Turn } from './turn.ts';
@@ -38,6 +39,7 @@ export function handleFenceRequest(
     operation =>
       isSameNodeName(operation.target, target) &&
       isSufficient(operation.action) &&
+      (operation.staysOff !== true || client === CONTROLLER_CLIENT) &&
       isForPresentTarget(turn, operation),
   );
 
@@ -52,6 +54,9 @@ export function handleFenceRequest(
   };
   setOperation(turn, operation);
   log(turn, 'info', `${action} of ${target} was requested by ${client} on ${from}`);
+
+  // The `off` can switch the host off although it fails, so its request counts already.
+  if (action === 'off') cancelPowerOns(turn, target);
 
   const query = { target, action, timeout, requester: { kind: 'operation', id, coordinator: from } } as const;
   if (from !== turn.env.node.name) {
@@ -144,7 +149,9 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
 
   // An order can arrive after the result of its fencing. No second result would end the operation. A missing operation alone is no sign of
   // that: this node may have joined after the request.
-  const hasEnded = !turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id);
+  const { operations, history, confirmedFencings } = turn.state;
+  const hasEnded =
+    !operations.has(id) && (history.some(entry => entry.id === id) || confirmedFencings.includes(id));
   if (hasEnded) {
     if (order.peer === turn.env.node.name) refuseRun(turn, order, 'the fencing has already ended');
     return;
@@ -281,6 +288,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   const hasEndedIncarnation = ok && action !== 'on' && targetIncarnation !== undefined;
   if (hasEndedIncarnation) recordCrossedResult(turn, entry, targetIncarnation);
   updateDeviceWatches(turn, entry);
+  updatePowerOns(turn, entry, operation);
   if (ok && isManual) completeFencingsOf(turn, target);
 }
 
@@ -325,7 +333,10 @@ function findConfirmedIncarnation(turn: Turn, target: NodeName): string | undefi
 function completeFencingsOf(turn: Turn, target: NodeName): void {
   for (const { id, mergedRequests, ...operation } of turn.state.operations.values()) {
     if (operation.target !== target || operation.action === 'on') continue;
-    updateState(turn, { operations: withoutEntry(turn.state.operations, id) });
+    updateState(turn, {
+      operations: withoutEntry(turn.state.operations, id),
+      confirmedFencings: [...turn.state.confirmedFencings, id].slice(-MAX_HISTORY),
+    });
     for (const requestId of [id, ...mergedRequests]) replyToRequester(turn, requestId, target, { ok: true });
   }
 }

@@ -8,12 +8,10 @@
  */
 
 import { addDuration, seconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { formatFencerQueue } from '../../messages/executor.ts';
 import { readAgentAction } from '../../model/fence-parameters.ts';
 import type { NodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
-import { addAgentCall, type EndedCall, NODE_IS_OFF } from './agent-calls.ts';
+import { abandonCall, addAgentCall, type EndedCall, NODE_IS_OFF } from './agent-calls.ts';
 import { canFence, type Device, getTimeout, isGluePlugin } from './device.ts';
 import type { ClientRequester } from './state.ts';
 import { findDevice, type Turn } from './turn.ts';
@@ -77,16 +75,7 @@ export function startPowerTest(turn: Turn, requester: ClientRequester, request: 
 
 export function interruptPowerTests(turn: Turn): void {
   if (turn.state.operations.size === 0) return;
-  const agentCalls = turn.state.agentCalls.map(call => {
-    const { purpose, phase } = call;
-    if (purpose.kind !== 'power-test' || call.isAbandoned) return call;
-    if (phase.kind === 'running') {
-      const request = { kind: 'interrupt-start', resource: formatFencerQueue(phase.number) } as const;
-      turn.effects.push({ kind: 'send-to-executor', request });
-    }
-    return { ...call, isAbandoned: true } as const;
-  });
-  updateState(turn, { agentCalls });
+  for (const call of turn.state.agentCalls) if (call.purpose.kind === 'power-test') abandonCall(turn, call);
 }
 
 export function finishPowerTest(turn: Turn, requester: ClientRequester, ended: EndedCall): void {

@@ -9,7 +9,6 @@ import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, type Instant, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { readIncarnation } from '../../cib/incarnations.ts';
-import { peerCan } from '../../cluster/protocol.ts';
 import { CONTROLLER_CLIENT, type FencingEntry } from '../../messages/fencer.ts';
 import type { NodeName } from '../../model/names.ts';
 import { addAgentCall } from './agent-calls.ts';
@@ -98,8 +97,6 @@ export function finishWatchTest(turn: Turn, device: string, outcome: Outcome): v
   // A device that has answered all the time was not the cause of the failure. Its answer is no reason to end the DC's pause.
   if (!watch.isSilent) return;
   log(turn, 'notice', `the fence device ${device} answers again`);
-  // A DC of an earlier release does not read this message.
-  if (!peerCan(turn.env, watch.dc, 'retries-fencing')) return;
   for (const target of listWaitingTargets(turn, watch)) {
     const body = { kind: 'device-answers', target } as const;
     turn.effects.push({ kind: 'send', to: watch.dc, message: { to: 'fencer', body } });

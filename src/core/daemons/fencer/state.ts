@@ -13,6 +13,7 @@ export interface FencerState {
   readonly peers: readonly NodeName[];
   readonly members: readonly NodeName[];
   readonly quorate: boolean;
+  readonly configuredNodes: readonly NodeName[];
   readonly cib?: XmlElement;
   readonly executorConnected: boolean;
   readonly placement: Placement;
@@ -32,9 +33,13 @@ export interface FencerState {
   readonly deviceQueries: readonly DeviceQuery[];
   /** The oldest is first. */
   readonly agentCalls: readonly AgentCall[];
+  /** The oldest is first. */
+  readonly powerOns: readonly PowerOn[];
   /** Requests of this node's controller and clients that wait for a result, by fencing id. */
   readonly pendingRequests: ReadonlyMap<string, PendingRequest>;
   readonly history: readonly FencingEntry[];
+  /** The ids of the last fencings that a confirmation has ended. The history has no entries of them. */
+  readonly confirmedFencings: readonly string[];
   /** Results of the tests and of the successful runs on this node, by device. */
   readonly deviceResults: ReadonlyMap<string, DeviceResults>;
   /** The devices that are tested after a failed fencing, by id; see `silent-devices.ts`. */
@@ -91,6 +96,23 @@ export interface FencingOperation {
   /** The last run that was ordered. */
   readonly run?: FenceRun;
   readonly runResult?: { readonly ok: boolean; readonly reason?: string };
+  /** Since the request of this reboot, the target was to be switched off, or was confirmed as off. No power-on follows. */
+  readonly staysOff?: true;
+}
+
+/** The `on` that this node owes a host after the `off` of its reboot; see `power-on.ts`. */
+export interface PowerOn {
+  /** The id of the fencing, and the number of the run that has switched the host off. */
+  readonly fencing: string;
+  readonly run: number;
+  readonly target: NodeName;
+  readonly device: string;
+  /** It fails if other fencings still keep it from running at this time. */
+  readonly startBy: Instant;
+  /** For a device without `pcmk_on_timeout`. */
+  readonly timeout: Duration;
+  /** The device is one of several in a level. Its `on` has the device's retries; that of a split reboot has none. */
+  readonly isOfLevel: boolean;
 }
 
 /** The additional state of a fencing on its coordinator. */
@@ -102,7 +124,12 @@ export interface CoordinatedFencing {
   readonly plan?: Plan;
   readonly runCount: number;
   /** The run without a result. It is set when the order is sent; `run` of the operation, when the order arrives. */
-  readonly currentRun?: { readonly peer: NodeName; readonly until: Instant };
+  readonly currentRun?: {
+    readonly peer: NodeName;
+    readonly until: Instant;
+    /** Its success completes the attempt. */
+    readonly isLast: boolean;
+  };
   readonly selfFencing?: SelfFencing;
   readonly lastFailure?: Failure;
   readonly delegate?: NodeName;
@@ -155,8 +182,9 @@ export type DeviceCheck = boolean | { readonly call: number; readonly next: read
 /** One action of a device, with all its attempts. */
 export interface AgentCall {
   readonly id: number;
-  readonly purpose:
-    | { readonly kind: 'run'; readonly order: FenceRun }
+  readonly purpose: /** `isSplit`: the call is a reboot in all but the action of the agent, which is `off`. */
+    | { readonly kind: 'run'; readonly order: FenceRun; readonly isSplit: boolean }
+    | { readonly kind: 'power-on'; readonly powerOn: PowerOn }
     | { readonly kind: 'query'; readonly definition: Device }
     | { readonly kind: 'self-test' }
     | { readonly kind: 'watch' }
@@ -209,6 +237,7 @@ export const INITIAL_STATE: FencerState = {
   peers: [],
   members: [],
   quorate: false,
+  configuredNodes: [],
   executorConnected: false,
   placement: { configured: [], devices: [], isComputed: false },
   registeredDevices: new Map(),
@@ -220,8 +249,10 @@ export const INITIAL_STATE: FencerState = {
   coordinated: new Map(),
   deviceQueries: [],
   agentCalls: [],
+  powerOns: [],
   pendingRequests: new Map(),
   history: [],
+  confirmedFencings: [],
   deviceResults: new Map(),
   deviceWatches: new Map(),
   selfTestAt: undefined,

@@ -35,6 +35,7 @@ import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
 import { hostNow, ruleTime } from '../host-clock.ts';
 import { formatAlertStory } from './alert-story.ts';
+import { findStalledAuthor } from './own-stall.ts';
 import { isInTrouble, isOnProbation } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
 import {
@@ -273,14 +274,16 @@ function sendNextAlert(
     lastAlert === undefined || lastAlert.isResolved || lost.some(name => !lastAlert.lost.includes(name));
   if (newTrouble !== undefined && isWorse) {
     // The alert waits for the end of the recovery and for the DC's advice, so that it has the whole story. That wait has a limit.
-    const isReady = isSettled && hasAdvice(turn, finding);
+    // A node without messages finishes no recovery.
+    const isStall = findStalledAuthor(finding.incident) !== undefined;
+    const isReady = isStall || (isSettled && hasAdvice(turn, finding));
     if (!isReady && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
 
     // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
     // So without quorum, or with work left, it is recorded first, and sent at the next check.
-    // `recordAlert` returns false at that check, and on a node that runs no agents.
+    // `recordAlert` returns false at that check.
     const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
-    if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
+    if (mayBeFenced && isSender(turn, finding.incident) && recordAlert(turn, id, 'open')) return undefined;
 
     sendAlert(turn, finding, { id, state: 'open' });
     return { ...alert, isResolved: false };
@@ -302,7 +305,7 @@ function hasAdvice({ state: { weaknesses: watch } }: Turn, { incident }: Finding
 
 /** Adds the event for an alert of this node, unless the record has it. Returns whether it was added. */
 function recordAlert(turn: Turn, incident: string, state: 'open' | 'resolved'): boolean {
-  const isNew = turn.state.rank === 0 && indexLastAlerts(turn).get(incident)?.state !== state;
+  const isNew = indexLastAlerts(turn).get(incident)?.state !== state;
   if (isNew) reportFact(turn, { kind: 'alert', incident, state });
   return isNew;
 }
@@ -314,14 +317,19 @@ const indexLastAlerts = (turn: Turn): ReadonlyMap<string, EventOfKind<'alert'>> 
       .map(alert => [alert.incident, alert]),
   );
 
-/** Runs the alert agents, if this node is the first in the rank. The other nodes only follow, so that each alert is sent once. */
+/** The first node in the rank sends the alerts, except those of a stall. The other nodes only follow, so that each alert is sent once. */
+function isSender({ state, env }: Turn, incident: RecordedIncident): boolean {
+  const stalledNode = findStalledAuthor(incident);
+  return stalledNode === undefined ? state.rank === 0 : stalledNode === env.node.name;
+}
+
+/** Runs the alert agents, if this node is the sender. */
 function sendAlert(
   turn: Turn,
   { incident, losses }: Finding,
   { id, state }: { readonly id: string; readonly state: 'open' | 'resolved' },
 ): void {
-  const { cib, rank } = turn.state;
-  if (rank > 0) return;
+  if (!isSender(turn, incident)) return;
   recordAlert(turn, id, state);
 
   // An agent can print a secret, and an alert leaves the cluster.
@@ -349,7 +357,7 @@ function sendAlert(
     summary,
     story,
   } as const;
-  turn.effects.push(...createAlerts(cib, event, turn.env));
+  turn.effects.push(...createAlerts(turn.state.cib, event, turn.env));
 }
 
 const omitAgentOutput = (events: RecordedIncident['events']): RecordedIncident['events'] =>

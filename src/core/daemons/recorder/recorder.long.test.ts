@@ -5,8 +5,12 @@ import { Checker } from '../../../sim/world/checker.ts';
 import { listAbsences } from '../../events/absences.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { describeEvent } from '../../events/sentences.ts';
-import { decodeControllerMessage } from '../../messages/controller-codec.ts';
-import { encodePeerMessage, formatPeerMessage, parsePeerMessage } from '../../messages/peer-codec.ts';
+import {
+  decodePeerMessage,
+  encodePeerMessage,
+  formatPeerMessage,
+  parsePeerMessage,
+} from '../../messages/peer-codec.ts';
 import { element } from '../../xml/element.ts';
 
 /** Runs the cluster, and returns the events that node2 has got since the function began. */
@@ -137,11 +141,9 @@ test('the start of 100 resources shares its messages, and its probes no event', 
     assert.deepEqual(parsePeerMessage(formatPeerMessage(message)), { ok: true, message });
 });
 
-test('a release without a recorder reads its messages as the acknowledgement of no order', () => {
-  const xml = encodePeerMessage({ to: 'recorder', body: { kind: 'summary', parts: [[0, 1]] } });
-  assert.deepEqual(xml.attributes, ['to', 'controller']);
-  assert.partialDeepStrictEqual(decodeControllerMessage(xml.children[0] ?? element('none')), {
-    kind: 'lrm_ack',
-    transitionKey: 'none',
-  });
+test('a message is also read in the form of the release before, behind an acknowledgement', () => {
+  const message = { to: 'recorder', body: { kind: 'summary', parts: [[0, 1]] } } as const;
+  const { children } = encodePeerMessage(message);
+  const wrapped = element('message', { to: 'controller' }, [element('crmd'), ...children]);
+  assert.deepEqual(decodePeerMessage(wrapped), { ok: true, message });
 });

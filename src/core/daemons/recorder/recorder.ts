@@ -41,6 +41,7 @@ import {
   reportReturns,
 } from './nodes.ts';
 import { observeFenceRun, observePanic, reportPause } from './own-host.ts';
+import { recordStall } from './own-stall.ts';
 import { answerRequest, observeRequest } from './requests.ts';
 import { observeResults } from './results.ts';
 import { observeRetries } from './retries.ts';
@@ -161,6 +162,9 @@ function handleInput(turn: Turn, event: Event): void {
       return;
     case 'paused':
       reportPause(turn, input.duration);
+      return;
+    case 'delivery':
+      recordStall(turn, input);
       return;
     case 'input-saved':
       noteInput(turn, input.transition, input.file);

@@ -1,11 +1,11 @@
 /** The requests of clients: those for the record, and those that it has an event for. */
 
-import { readPermissions } from '../../cib/access/permissions.ts';
+import { mayWriteAnything } from '../../cib/access/permissions.ts';
 import { selectReadablePart } from '../../cib/access/read-access.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
 import type { EventOfKind } from '../../events/event.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, EventsRequest } from '../../messages/client.ts';
-import { encodeEvents } from '../../messages/recorder.ts';
+import { encodeEvents, hideInEvent } from '../../messages/recorder.ts';
 import { withAttribute } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
@@ -23,13 +23,10 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
 
-  // `permissions` is absent if no ACL restricts the user.
   const user = userOf(identity);
-  const permissions = readPermissions(cib, user, hostNow(turn.env));
 
   if (body.operation === 'add-request') {
-    const isOnlyReader = permissions?.every(({ kind }) => kind !== 'write');
-    if (isOnlyReader) return DENIED;
+    if (!mayWriteAnything(cib, user, hostNow(turn.env))) return DENIED;
     reportRequest(turn, identity, body);
     return { ok: true };
   }
@@ -38,11 +35,10 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   if (selectReadablePart(cib, user, hostNow(turn.env)) !== cib) return DENIED;
 
   // The output of an agent can have any secret. It is for users who may configure resources, and can thus run programs as root.
-  const seesOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, hostNow(turn.env));
+  const seesOutputs = canWriteSection(cib, 'resources', user, hostNow(turn.env));
   const { from = 0 } = body;
-  const events = record.events.filter(
-    ({ order, kind }) => order >= from && (seesOutputs || kind !== 'output'),
-  );
+  const requested = record.events.filter(({ order }) => order >= from);
+  const events = seesOutputs ? requested : requested.filter(({ kind }) => kind !== 'output').map(hideInEvent);
 
   // The reply lacks the events of the outbox.
   // The DC adds these two kinds after its work, and a client that reports a downtime need not wait for them.

@@ -7,7 +7,7 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import { listLastFencings } from '../../events/trouble.ts';
+import { listLastFencings, listUnpoweredNodes } from '../../events/trouble.ts';
 import { type Assessment, identifyWeakness, listOpenBegins } from '../../events/weaknesses.ts';
 import { hostNow, toDeadline } from '../host-clock.ts';
 import {
@@ -82,7 +82,12 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   const unfencedNodes = listLastFencings(events).flatMap(({ node, failure }) =>
     failure === undefined ? [] : node,
   );
-  const request = { open: listOpenWeaknesses(turn), lostNodes, unfencedNodes };
+  const request = {
+    open: listOpenWeaknesses(turn),
+    lostNodes,
+    unfencedNodes,
+    unpoweredNodes: listUnpoweredNodes(events),
+  };
   turn.effects.push({ kind: 'assess-problems', cib, now: hostNow(turn.env), request });
 }
 

@@ -92,14 +92,7 @@ export const initial: State = {
 
 /** A holder would expect a request for its schema files from a daemon with the version 1.2. */
 const PROTOCOL_VERSION = '1.1';
-const OWN_ABILITIES = {
-  keepsResults: true,
-  supportsOptions: true,
-  verifiesStops: true,
-  checksUrls: true,
-  takesCheckSettings: true,
-  runsTasks: true,
-} as const;
+const OWN_ABILITIES = { keepsResults: true, supportsOptions: true } as const;
 /** Connections of holders that have lost their power never end by themselves. */
 export const MAX_LINKS = 8;
 /** Pacemaker reads a call's number as a signed integer of 32 bits. */

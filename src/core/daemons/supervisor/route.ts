@@ -2,10 +2,11 @@
 
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Duration } from '../../base/time.ts';
+import { hideNodeAttribute } from '../../cib/access/hide-secrets.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { createPatchset } from '../../cib/patchset/create.ts';
 import type { ClientIdentity, Notification, Topic } from '../../messages/client.ts';
-import { element } from '../../xml/element.ts';
+import { attribute, element, withAttribute, type XmlElement } from '../../xml/element.ts';
 import type * as attributes from '../attributes/attributes.ts';
 import type * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEvent } from '../contract.ts';
@@ -57,7 +58,10 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       return [{ to: 'cib', event }];
     case 'device-vote':
     case 'down-links':
+    case 'delivery':
     case 'quorum-rules':
+    case 'transition-computed':
+    case 'shut-down':
       return [{ to: 'controller', event }];
     case 'ring-change':
       return [
@@ -104,9 +108,6 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
     case 'client-connected':
     case 'client-disconnected':
       return [];
-    case 'transition-computed':
-    case 'shut-down':
-      return [{ to: 'controller', event }];
     case 'device-placement-computed':
       return [{ to: 'fencer', event }];
     default:
@@ -199,6 +200,7 @@ function routeRequest(
     case 'log':
     case 'reload':
     case 'check':
+    case 'inspect':
       return [{ to: 'tasks', event: { kind, client, request, identity, body } }];
     // The recorder answers the first of these requests, and the supervisor the second.
     case 'events':
@@ -262,12 +264,19 @@ export function routeEffect(
 /** ACLs can hide parts of the CIB from the client, which has to query it after this notification. */
 const NO_CHANGES = element('diff');
 
+function hideInNotification({ topic, body }: Notification): XmlElement {
+  if (topic === 'cib') return NO_CHANGES;
+  const value = topic === 'attributes' ? attribute(body, 'value') : undefined;
+  if (value === undefined) return body;
+  return withAttribute(body, 'value', hideNodeAttribute(attribute(body, 'name') ?? '', value));
+}
+
 function publish({ topic, body }: Notification, clients: Clients['clients']): readonly SupervisorEffect[] {
   return [...clients]
     .filter(([, { topics }]) => topics.includes(topic))
     .map(([client, { identity }]) => {
-      const isHidden = topic === 'cib' && !isUnrestricted(identity.user);
-      return { kind: 'notify', client, notification: { topic, body: isHidden ? NO_CHANGES : body } };
+      const shown = isUnrestricted(identity.user) ? body : hideInNotification({ topic, body });
+      return { kind: 'notify', client, notification: { topic, body: shown } };
     });
 }
 

@@ -8,7 +8,10 @@
  * 5. After a step of the host's clock, `clock-stepped` is delivered before the next event.
  * 6. Tools on remote nodes are clients, too: see `channels.ts`.
  * 7. The recorder observes each step at its end. Its effects come first, so that a decision is sent before its orders.
+ * 8. A request that `readers.ts` refuses reaches no daemon.
+ * 9. A shutdown waits for a host that the fencer has to switch on: see `delayed-stop.ts`.
  */
+
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant, milliseconds } from '../../base/time.ts';
 import type { ClientIdentity, Topic } from '../../messages/client.ts';
@@ -17,9 +20,12 @@ import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
+import { hostNow } from '../host-clock.ts';
 import * as recorder from '../recorder/recorder.ts';
 import * as taskRelay from '../task-relay/task-relay.ts';
 import { type Channels, NO_CHANNELS, stepWithChannels } from './channels.ts';
+import { type DelayedStop, stepWithDelayedStop } from './delayed-stop.ts';
+import { refuseReader } from './readers.ts';
 import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
 
 export type Event = SupervisorEvent;
@@ -40,6 +46,7 @@ export interface State {
   readonly tasks: taskRelay.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
   readonly channels: Channels;
+  readonly delayedStop?: DelayedStop | undefined;
   /** `HostProperties.clockOffset` at the last step. */
   readonly clockOffset: number;
 }
@@ -60,10 +67,18 @@ export const initial: State = {
 const MAX_DELIVERIES = 100_000;
 
 export const step = (state: State, event: Event, env: Env): readonly [State, readonly Effect[]] =>
-  stepWithChannels(stepDaemons, state, event, env);
+  stepWithDelayedStop(
+    (current, input) => stepWithChannels(stepDaemons, current, input, env),
+    state,
+    event,
+    env,
+  );
 
 /** Delivers one event to the daemons, and then their messages to each other until none is left. */
 function stepDaemons(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
+  const denial = findDenial(state, event, env);
+  if (denial !== undefined) return [state, [denial]];
+
   const [withClients, replies] = updateClients(state, event);
 
   // Rule 5: a daemon must update its times of rules before it handles the event.
@@ -104,6 +119,15 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
   return [recordedState, recorderEffects.length === 0 ? worldEffects : [...recorderEffects, ...worldEffects]];
 }
 
+/** Rule 8. */
+function findDenial(state: State, event: Event, env: Env): Effect | undefined {
+  if (event.kind !== 'client-request') return undefined;
+  const { client, request, body } = event;
+  const identity = state.clients.get(client)?.identity;
+  const reply = identity && refuseReader(state.cib.cib, identity, body, hostNow(env));
+  return reply && { kind: 'reply', client, request, reply };
+}
+
 /** An error in the recorder costs events, and never the work of the other daemons. */
 function stepRecorder(state: State, event: recorder.Event, env: Env): readonly [State, readonly Effect[]] {
   try {
@@ -129,6 +153,7 @@ export const deadline = (state: State): Instant | undefined =>
     controller.deadline(state.controller),
     recorder.deadline(state.recorder),
     taskRelay.deadline(state.tasks),
+    state.delayedStop?.until,
   );
 
 /** Keeps the identity and the subscriptions of each client. The supervisor answers `subscribe` itself, because it sends the notifications. */

@@ -1,12 +1,16 @@
 import { findResourcePart } from '../../cib/resource-index.ts';
-import type { NodeTask, TaskKind, TaskSubject } from '../../messages/node-tasks.ts';
+import type { NodeTask, TaskMessage, TaskSubject } from '../../messages/node-tasks.ts';
 import { findBundleId, stripInstanceNumber } from '../../model/names.ts';
 import { isServiceUnit } from '../../model/service-units.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 
 /** Returns the task with the agent from the configuration, or the reason why the resource cannot have it. */
-export function findTask(cib: XmlElement | undefined, kind: TaskKind, id: string): NodeTask | string {
+export function findTask(
+  cib: XmlElement | undefined,
+  { task: kind, resource: id, candidates = [] }: Extract<TaskMessage, { readonly kind: 'request' }>,
+): NodeTask | string {
   if (kind === 'check') return { kind };
+  if (kind === 'inspect') return { kind, candidates };
 
   const subject = findSubject(cib, id);
   if (subject === undefined) return `${id} is no configured primitive resource`;

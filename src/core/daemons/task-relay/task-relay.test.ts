@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../base/random.ts';
 import { instant } from '../../base/time.ts';
+import { PROTOCOL } from '../../cluster/protocol.ts';
 import type { ExecutorReply } from '../../messages/executor.ts';
 import { decodeTaskAnswer, MAX_LOG_BYTES, type TaskAnswer } from '../../messages/node-tasks.ts';
 import { formatPeerMessage, parsePeerMessage } from '../../messages/peer-codec.ts';
@@ -47,6 +48,20 @@ const LOG: TaskAnswer = {
   isCut: false,
 };
 
+const CANDIDATE = {
+  id: 'new',
+  agent: { standard: 'systemd', type: 'new' },
+  parameters: [],
+  mayRunHere: true,
+  runsEverywhere: false,
+  guidesAddress: false,
+  servesAddress: false,
+  managedMountPoints: [],
+  mayBeActive: false,
+  newMountPoints: [],
+  rivalDisks: [{ id: 'files', device: '/dev/drbd0' }],
+};
+
 /** The relays of the nodes a and b, with the real codec between them. */
 class Relays {
   readonly states = { a: relay.initial, b: relay.initial };
@@ -54,12 +69,12 @@ class Relays {
   readonly executorRequests: Extract<relay.Effect, { kind: 'send-to-executor' }>['request'][] = [];
   readonly payloads: string[] = [];
   readonly peers = new Set(['a', 'b']);
-  protocol = 5;
   losesMessages = false;
+  protocol = PROTOCOL.version;
   now = 0;
 
   constructor() {
-    this.reply({ ...LISTED, runsTasks: true });
+    this.reply(LISTED);
   }
 
   step(node: 'a' | 'b', event: relay.Event): void {
@@ -68,9 +83,9 @@ class Relays {
       node: { id: nodeId(node), name: nodeName(node) },
       random: new Random(1),
       host: { incarnation: `${node}-`.padEnd(36, '0') },
-      protocolOf: () => this.protocol,
       cib: CIB,
       peers: this.peers,
+      protocolOf: () => this.protocol,
     };
     const [state, effects] = relay.step(this.states[node], event, env as relay.Env);
     this.states[node] = state;
@@ -89,6 +104,11 @@ class Relays {
   request(resource: string, node: string, { user = 'root', on = 'a' as 'a' | 'b', kind = 'log' } = {}): void {
     const body = { kind, resource: resourceId(resource), node: nodeName(node) } as const;
     this.step(on, { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
+  }
+
+  inspect(user = 'root'): void {
+    const body = { kind: 'inspect', node: nodeName('b'), candidates: [CANDIDATE] } as const;
+    this.step('a', { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
   }
 
   /** A reply of the executor of b. */
@@ -171,22 +191,6 @@ test('under ACLs, only a user who may write all resources gets a log', () => {
 
   relays.request('shop', 'b', { user: 'ann' });
   assert.equal(relays.executorRequests.length, 1);
-});
-
-test('a node or an executor of an earlier release gets no request', () => {
-  const relays = new Relays();
-  relays.protocol = 4;
-  relays.request('shop', 'far');
-  assert.deepEqual(relays.payloads, []);
-
-  relays.protocol = 5;
-  relays.reply(LISTED);
-  relays.request('shop', 'b');
-  assert.deepEqual(relays.executorRequests, []);
-  assert.deepEqual(relays.refusals, [
-    'unsupported: b runs a release before 0.8.0; use "journalctl" on far',
-    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; use "journalctl" on b',
-  ]);
 });
 
 test('one request is pending for a node, from whichever node it comes', () => {
@@ -293,4 +297,32 @@ test('the loss of the node ends a long request at once', () => {
   relays.peers.delete('b');
   relays.step('a', { kind: 'membership' });
   assert.deepEqual(relays.refusals, ['not-connected: b has left before its answer']);
+});
+
+test('an inspection reaches the executor of another node, and a second one has to wait', () => {
+  const relays = new Relays();
+  relays.inspect();
+  relays.inspect();
+  assert.deepEqual(
+    relays.executorRequests.map(({ task }) => task),
+    [{ kind: 'inspect', candidates: [CANDIDATE] }],
+  );
+  assert.deepEqual(relays.refusals, ['exists: another inspection of b is running']);
+
+  const answer = { kind: 'inspected', harms: [{ resource: 'new', text: 'it is enabled' }] } as const;
+  relays.answer(answer);
+  assert.deepEqual(relays.log, answer);
+});
+
+test('no inspection is sent for a user who may not configure resources, or to a node of the release before', () => {
+  const relays = new Relays();
+  relays.inspect('tom');
+  relays.protocol = PROTOCOL.oldest;
+  relays.inspect();
+
+  assert.deepEqual(
+    relays.replies.map(({ refusal }) => refusal),
+    ['denied', 'unsupported'],
+  );
+  assert.deepEqual(relays.payloads, []);
 });

@@ -3,9 +3,10 @@
  * client's node checks the permission. The relay of the serving peer, which is that node or the holder of a remote node, finds the agent
  * in the CIB. Invariants:
  *
- * 1. Only a user who may configure resources gets a log. Such a user can run programs as root anyway. A reload and a check need the
- *    permission for a cleanup on the node, which can cause more than either.
+ * 1. Only a user who may configure resources gets a log or an inspection. Such a user can run programs as root anyway. A reload and a
+ *    check need the permission for a cleanup on the node, which can cause more than either.
  * 2. A request for a log or a reload names a configured resource, never a unit or a path. A check is about the host, and names none.
+ *    An inspection describes resources that are not configured yet.
  * 3. Each request gets one reply within the time `peer` of `TASK_TIMEOUTS_MS`.
  * 4. At most one request of each kind is pending for each node, and its answer has at most `MAX_LOG_BYTES`.
  * 5. No line of a log is kept, written to the CIB or logged.
@@ -19,13 +20,12 @@ import { canWriteSection } from '../../cib/access/write-access.ts';
 import { listClusterNodes, resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { readRemoteStates } from '../../cib/remote-states.ts';
-import { peerCan } from '../../cluster/protocol.ts';
+import { hasThisRelease } from '../../cluster/protocol.ts';
 import type { ClientReply, TaskRequest } from '../../messages/client.ts';
 import {
   encodeTaskAnswer,
   fitAnswer,
   refuseTask,
-  refuseUnsupportedTask,
   TASK_TIMEOUTS_MS,
   type TaskAnswer,
   type TaskKind,
@@ -65,8 +65,7 @@ export interface State {
   readonly requestCount: number;
   readonly sent: ReadonlyMap<Slot, SentRequest>;
   readonly served: ReadonlyMap<Slot, ServedRequest>;
-  /** `outdated`: the executor is that of an earlier release, until `pacemakerd` replaces it. */
-  readonly executor: 'absent' | 'outdated' | 'ready';
+  readonly hasExecutor: boolean;
 }
 
 export type Event =
@@ -84,7 +83,7 @@ export interface Env extends DaemonEnv {
 
 type Turn = MachineTurn<State, Effect, Env>;
 
-export const initial: State = { requestCount: 0, sent: new Map(), served: new Map(), executor: 'absent' };
+export const initial: State = { requestCount: 0, sent: new Map(), served: new Map(), hasExecutor: false };
 
 const LOG_DENIED: ClientReply = {
   ok: false,
@@ -116,12 +115,12 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'executor-reply': {
       const { reply } = event;
-      if (reply.kind === 'listed') updateState(turn, { executor: reply.runsTasks ? 'ready' : 'outdated' });
+      if (reply.kind === 'listed') updateState(turn, { hasExecutor: true });
       if (reply.kind === 'task-ended') answerPeer(turn, reply.id, reply.answer);
       return;
     }
     case 'executor-disconnected':
-      updateState(turn, { executor: 'absent' });
+      updateState(turn, { hasExecutor: false });
       // The executor drops the answers for a connection that has ended, so the clients would wait for their timeout.
       for (const { id } of turn.state.served.values()) answerPeer(turn, id, refuseWithoutExecutor(turn));
       return;
@@ -151,7 +150,9 @@ const refuseWithoutExecutor = ({ env }: Turn): TaskAnswer =>
   refuseTask('not-connected', `pacemaker-execd does not run on ${env.node.name}`);
 
 const refuseSecondRequest = (task: TaskKind, node: NodeName): TaskAnswer =>
-  refuseTask('failed', `another request for a ${task} on ${node} is running; try again in a few seconds`);
+  task === 'inspect'
+    ? refuseTask('exists', `another inspection of ${node} is running`)
+    : refuseTask('failed', `another request for a ${task} on ${node} is running; try again in a few seconds`);
 
 const toReply = (answer: TaskAnswer): ClientReply =>
   answer.kind === 'refused'
@@ -165,8 +166,10 @@ function checkPermission(
   { identity, body }: ClientEvent<TaskRequest>,
 ): ClientReply | undefined {
   const now = hostNow(env);
-  if (body.kind === 'log')
-    return canWriteSection(cib, 'resources', userOf(identity), now) ? undefined : LOG_DENIED;
+  if (body.kind === 'log' || body.kind === 'inspect') {
+    const denial = body.kind === 'log' ? LOG_DENIED : DENIED;
+    return canWriteSection(cib, 'resources', userOf(identity), now) ? undefined : denial;
+  }
 
   const node = resolveNodeNameInCib(cib, body.node);
   const nodeState = findNodeState(cib, node);
@@ -194,8 +197,10 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
   const node = resolveNodeNameInCib(cib, body.node);
   // A cluster node serves itself. A remote node without a holder is no peer, so `checkRoute` refuses it as offline.
   const peer = readRemoteStates(cib).get(node)?.holder ?? node;
-  const refusal = checkRoute(turn, task, { node, peer });
+  const refusal = checkRoute(turn, { node, peer });
   if (refusal !== undefined) return toReply(refusal);
+  if (task === 'inspect' && !hasThisRelease(turn.env, peer))
+    return toReply(refuseTask('unsupported', `${peer} has yet to be upgraded`));
   const slot: Slot = `${task} ${node}`;
   if (turn.state.sent.has(slot)) return toReply(refuseSecondRequest(task, node));
 
@@ -205,14 +210,15 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
   const deadline = addDuration(now, milliseconds(TASK_TIMEOUTS_MS[task].peer));
   const sent = { id, node, peer, client, request, deadline };
   updateState(turn, { requestCount, sent: withEntry(turn.state.sent, slot, sent) });
-  send(turn, peer, { kind: 'request', id, task, resource: body.kind === 'check' ? '' : body.resource, node });
+  const resource = 'resource' in body ? body.resource : '';
+  const candidates = body.kind === 'inspect' && { candidates: body.candidates };
+  send(turn, peer, { kind: 'request', id, task, resource, node, ...candidates });
   return undefined;
 }
 
 /** Returns a refusal unless the peer can get a request for the node now. */
 function checkRoute(
   { env }: Turn,
-  kind: TaskKind,
   { node, peer }: Readonly<Record<'node' | 'peer', NodeName>>,
 ): TaskAnswer | undefined {
   if (!env.peers.has(peer)) {
@@ -222,8 +228,6 @@ function checkRoute(
       ? refuseTask('not-connected', `${node} is offline`)
       : refuseTask('no-such-object', `node ${node} does not exist`);
   }
-  if (!peerCan(env, peer, 'runs-tasks'))
-    return refuseUnsupportedTask(kind, node, `${peer} runs a release before 0.8.0`);
   return undefined;
 }
 
@@ -231,18 +235,15 @@ function checkRoute(
 function serveRequest(
   turn: Turn,
   origin: NodeName,
-  { id, task: kind, resource, node }: Extract<TaskMessage, { readonly kind: 'request' }>,
+  message: Extract<TaskMessage, { readonly kind: 'request' }>,
 ): TaskAnswer | undefined {
-  const { served, executor } = turn.state;
+  const { id, task: kind, node } = message;
+  const { served, hasExecutor } = turn.state;
   const { cib, now, node: localNode } = turn.env;
 
-  const task = findTask(cib, kind, resource);
+  const task = findTask(cib, message);
   if (typeof task === 'string') return refuseTask('no-such-object', task);
-  if (executor === 'absent') return refuseWithoutExecutor(turn);
-  if (executor === 'outdated') {
-    const cause = `pacemaker-execd on ${localNode.name} is still that of a release before 0.8.0`;
-    return refuseUnsupportedTask(kind, node, cause);
-  }
+  if (!hasExecutor) return refuseWithoutExecutor(turn);
   // The origin has the same check, but only for its own clients.
   const slot: Slot = `${kind} ${node}`;
   if (served.has(slot)) return refuseSecondRequest(kind, node);

@@ -120,7 +120,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether a stop counts only when no process, address or mount of the service is left',
-    help: 'The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
+    help: 'For IPaddr, IPaddr2 and IPv6addr, the default is true. The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
   },
   {
     name: 'reset-connections',

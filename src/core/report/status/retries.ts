@@ -52,8 +52,6 @@ export function formatHold(hold: Hold): string {
       return `the failed operation has on-fail=${hold.reaction}`;
     case 'fencing':
       return `${hold.nodeList} must be fenced first`;
-    case 'outdated-peer':
-      return `${hold.nodeList} must be upgraded first`;
     case 'procedure':
       return `"${hold.command}" is running`;
     case 'no-setting':

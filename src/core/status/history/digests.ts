@@ -3,6 +3,7 @@ import {
   digestOfParameterMap,
   isDigestedParameter,
 } from '../../cib/operation-digests.ts';
+import { matchesDigest } from '../../model/secrets.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { DigestCache } from '../cluster-status.ts';
@@ -56,11 +57,15 @@ export function compareDigests(
   const { definition, hasRestartDigest } = comparison;
   // An expired failure must run again, so its digest never matches.
   const restartDigest = context.expiredRecords.has(record) ? 'expired' : record.restartDigest;
-  if (hasRestartDigest && restartDigest !== undefined && definition.restartDigest !== restartDigest) {
+  if (
+    hasRestartDigest &&
+    restartDigest !== undefined &&
+    !matchesDigest(restartDigest, definition.restartDigest)
+  ) {
     comparison.verdict = 'restart';
   } else if (record.digest === undefined) {
     comparison.verdict = 'unknown';
-  } else if (record.digest === definition.digest) {
+  } else if (matchesDigest(record.digest, definition.digest)) {
     comparison.verdict = 'match';
   } else if (record.interval !== 0 || comparison.verdict !== 'restart') {
     comparison.verdict = 'mismatch';

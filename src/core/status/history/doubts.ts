@@ -31,7 +31,7 @@ export function endsWithFailure(status: ClusterStatus, resource: ResourceStatus,
 
 /**
  * A pending action replaces the record of the last good start, so the scheduler takes a failure from before that start for a new one.
- * The DC's note shows that no fault is the reason for the action. A DC of 0.5.0 leaves the notes of its predecessor.
+ * The DC's note shows that no fault is the reason for the action. The notes of its predecessor can be out of date.
  */
 export const isFailureOld = ({ cib, dc }: ClusterStatus, resource: ResourceStatus): boolean =>
   (resource.pendingAction ?? 'monitor') !== 'monitor' &&

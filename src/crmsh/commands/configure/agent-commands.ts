@@ -2,6 +2,7 @@ import type { Draft } from '../../../core/crm-language/draft.ts';
 import { applyStatements } from '../../../core/crm-language/edit/apply-statements.ts';
 import { listObjects } from '../../../core/crm-language/objects.ts';
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
+import { mayBeUnit } from '../../../core/model/known-agents.ts';
 import { appendChildren } from '../../../core/xml/edit.ts';
 import {
   attribute,
@@ -46,7 +47,7 @@ export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
     hasPlan: true,
     disturbsProcedures: false,
     ...createPrimitiveCommand(
-      'raise the timeouts of operations to those that the agent advises',
+      'raise the timeouts of operations to those that the agent advises, or that the unit needs',
       raiseTimeouts,
     ),
     aliases: ['default_timeouts'],
@@ -89,7 +90,13 @@ async function raiseTimeouts(session: Session, draft: Draft, primitive: Primitiv
   const source = attribute(operations, 'id-ref') ?? attribute(resource, 'template');
   if (source !== undefined)
     return session.error(`${id} has the operations of ${source}; set the timeouts there`);
-  const raised = listRaisedOperations(primitive, metadata.root);
+  const { requestAdvice } = await import('../../agents/new-primitives.ts');
+  // The metadata are the same for all units, but their limits differ.
+  const ofUnit = mayBeUnit(agent) ? await requestAdvice(session, draft, agent) : undefined;
+  const findAdvised = (operation: XmlElement): string | undefined =>
+    ofUnit?.operations.find(({ name }) => name === getName(operation))?.timeout ??
+    findAdvisedTimeout(metadata.root, operation);
+  const raised = listRaisedOperations(primitive, findAdvised);
   if (raised.length === 0) return true;
   const rest = withChildren(
     resource,
@@ -102,9 +109,12 @@ async function raiseTimeouts(session: Session, draft: Draft, primitive: Primitiv
 }
 
 /** The configured operations, and the implicit ones for which the default timeout is too short. */
-function listRaisedOperations(primitive: Primitive, metadata: XmlElement): readonly XmlElement[] {
+function listRaisedOperations(
+  primitive: Primitive,
+  findAdvised: (operation: XmlElement) => string | undefined,
+): readonly XmlElement[] {
   const raise = (operation: XmlElement) => {
-    const advised = findAdvisedTimeout(metadata, operation);
+    const advised = findAdvised(operation);
     const isShort = parseIntervalOrZero(getTimeout(primitive, operation)) < parseIntervalOrZero(advised);
     return isShort ? withAttribute(operation, 'timeout', advised) : operation;
   };

@@ -1,4 +1,5 @@
 import { failWith, isExpectedFailure } from '../../../core/base/failure.ts';
+import { withoutMark } from '../../../core/crm-language/advised-values.ts';
 import type { Draft } from '../../../core/crm-language/draft.ts';
 import { getAttributeValue, setAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
 import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
@@ -9,6 +10,7 @@ import { parseInterval } from '../../../core/model/interval.ts';
 import { listOptionNames } from '../../../core/model/options/renamed-options.ts';
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';
+import { keepLimit } from '../../../planning/risks/access.ts';
 import { openDraft } from '../../cib/commit.ts';
 import type { Command } from '../../session/command.ts';
 import type { Session } from '../../session/session.ts';
@@ -58,7 +60,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     run: (session, { words }) =>
       editDraft(session, draft => {
         session.hasLoadedText = true;
-        return { cib: eraseObjects(draft.cib, { nodes: words[1] === 'nodes' }) };
+        return keepLimit(draft.cib, eraseObjects(draft.cib, { nodes: words[1] === 'nodes' }));
       }),
   },
   refresh: {
@@ -233,7 +235,7 @@ function setOperationValue(
   return updateElementAt(
     primitive,
     [listIndex, index],
-    element => setNamedValue(element, name, value) ?? withAttribute(element, name, value),
+    element => setNamedValue(withoutMark(element, name), name, value) ?? withAttribute(element, name, value),
   );
 }
 

@@ -28,6 +28,10 @@ async function defineObject(session: Session, { text, words }: InputLine): Promi
   if (draft === undefined) return false;
   const problems = draft.load(text, 'create', createProviderLookup(session));
   if (problems.length > 0) return reportProblems(session, problems);
+  if (words[0] === 'primitive') {
+    const { completeLoadedPrimitives } = await import('../../agents/new-primitives.ts');
+    await completeLoadedPrimitives(session, 'statement');
+  }
   const fitsAgent = await checkLoadedAgents(session, draft, words[0] === 'xml' ? 'warning' : 'error');
   if (!fitsAgent && !(await session.confirm('Accept the statement anyway'))) {
     draft.undoLoad();

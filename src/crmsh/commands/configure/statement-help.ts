@@ -27,7 +27,10 @@ export const STATEMENT_HELP: Readonly<Record<string, StatementHelp>> = {
     summary: 'define a resource',
     help: `TYPE without a class is an OCF agent. The default provider is heartbeat, then pacemaker, then any other
 provider that has this agent. A resource that has this agent from heartbeat keeps it. With CIB_file, TYPE means
-the same as on a server with the package resource-agents.\n\n${ATTRIBUTES}\n\n${RULES}`,
+the same as on a server with the package resource-agents.
+
+The resource gets the monitor and the timeouts that its agent advises or its unit needs, unless you give them.
+An address, a database, a file system and an NFS export also get their safe settings. "show ID" has the result.\n\n${ATTRIBUTES}\n\n${RULES}`,
   },
   rsc_template: {
     usage: 'ID [CLASS:[PROVIDER:]]TYPE … (as primitive)',
@@ -72,7 +75,7 @@ the same as on a server with the package resource-agents.\n\n${ATTRIBUTES}\n\n${
   },
   monitor: {
     usage: 'RSC[:ROLE] INTERVAL[:TIMEOUT]',
-    summary: 'add a monitor operation to a primitive',
+    summary: 'add a monitor operation to a primitive, or replace its advised one',
   },
   node: {
     usage: '[ID: | $id=ID] NAME[:TYPE] [description=TEXT] [attributes ATTRIBUTES] [utilization ATTRIBUTES]',

@@ -1,6 +1,9 @@
 /** The cluster manager on a host. These scripts use only commands that Pacemaker has, too. */
 
 import { unreachable } from '../../../core/base/assert.ts';
+import { NEW_LIMIT } from '../../../core/cib/access/limit.ts';
+import { element } from '../../../core/xml/element.ts';
+import { formatXml } from '../../../core/xml/format.ts';
 import type { CibEdit } from '../../../planning/procedures/setup/operations.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { readScript } from './script-files.ts';
@@ -67,13 +70,17 @@ export const CIB_SCRIPTS = {
     script: `crm_node --force --remove ${quoteForShell(name)}`,
     timeoutSeconds: 120,
   }),
-  'set-resource-defaults': ({ values }: { values: Readonly<Record<string, string>> }) => {
+  /** The limit comes first: a repeated `init` takes the defaults of resources for the sign that both exist. */
+  'set-defaults': ({ values }: { values: Readonly<Record<string, string>> }) => {
+    const acls = quoteForShell(formatXml(element('acls', {}, [NEW_LIMIT])));
+    const limit = `cibadmin --modify --allow-create --scope acls --xml-text ${acls}`;
+
     // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
     const commands = Object.entries(values).map(
       ([name, value]) =>
         `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`,
     );
-    return { script: commands.join(' && '), timeoutSeconds: 60 };
+    return { script: [limit, ...commands].join(' && '), timeoutSeconds: 60 };
   },
   'read-status': () => ({ script: 'crm_mon -1 --output-as=xml' }),
   /** Prints the report of `crm_simulate` on the end of the maintenance mode. */

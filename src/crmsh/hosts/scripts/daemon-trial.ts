@@ -3,7 +3,7 @@
 import { TRIAL_FOLDER } from '../../../core/model/node-paths.ts';
 import { callScript, readScript } from './script-files.ts';
 
-/** The last line of the output. A package of Pacemaker, or of a release up to 0.4.0, has no trial. */
+/** The last line of the output. A package of Pacemaker has no trial. */
 export const TRIAL_PASSED = 'the new daemons have started in a trial';
 
 export const FILTER_UNIT = readScript('filter-unit');

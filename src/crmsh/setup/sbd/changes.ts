@@ -62,13 +62,17 @@ export async function initializeSbd(
     );
   if (disks.length === 0 && cluster.hosts.length === 1)
     session.warn('without a disk, sbd needs three nodes, or two and a quorum device');
-  return applySetup(session, cluster, {
-    watchdog: device,
-    disks,
-    timeouts,
-    crashdumpTimeout: 0,
-    startDelay: parseStartDelay(cluster.hosts[0].variables.SBD_DELAY_START),
-  });
+
+  const startDelay = parseStartDelay(cluster.hosts[0].variables.SBD_DELAY_START);
+  const setup = { watchdog: device, disks, timeouts, crashdumpTimeout: 0, startDelay };
+
+  // A node that is back before its fencing has ended makes that fencing count as failed. A delay of the administrator stays.
+  const needsDelay = startDelay === 0 && (disks.length > 0 || timing === 'fast');
+  return applySetup(
+    session,
+    cluster,
+    needsDelay ? { ...setup, startDelay: getFullDelay(cluster, setup) } : setup,
+  );
 }
 
 export const isUnfinished = ({ properties }: SbdCluster): boolean => properties.has(PROCEDURE_PROPERTY);
@@ -130,8 +134,11 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
     edits: listCibEdits(cluster, setup),
   });
   const means = disks.length === 0 ? 'the watchdogs' : `the disks ${disks.join(', ')}`;
-  if (isDone) session.writeLine(`sbd fences with ${means}. The watchdog timeout is ${timeouts.watchdog} s.`);
-  return isDone;
+  if (!isDone) return false;
+
+  session.writeLine(`sbd fences with ${means}. The watchdog timeout is ${timeouts.watchdog} s.`);
+  if (setup.startDelay !== parseStartDelay(hosts[0].variables.SBD_DELAY_START)) printDelay(session, setup);
+  return true;
 }
 
 /** The set-up of `sbd` on this host. */
@@ -171,12 +178,10 @@ export async function changeSbd(
   if (cluster === undefined) return false;
   const present = session.accept(await readPresentSetup(session, cluster));
   if (present === undefined) return false;
-  const request = change(present, { isRepetition: isUnfinished(cluster) });
+  const isRepetition = isUnfinished(cluster);
+  const request = change(present, { isRepetition });
   if (isExpectedFailure(request)) return session.error(request.message);
   const setup = resolveDelay(cluster, present, request);
-  // Up to 0.3.0, an interrupted change left only the maintenance mode.
-  const isRepetition =
-    isUnfinished(cluster) || (isTrue(cluster.properties.get('maintenance-mode')) && !isSetUp(cluster, setup));
   if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present)) {
     const mark = { command: 'crm sbd configure delay-start', listHosts: () => [cluster.hosts[0]] };
     return withRunContext(session, context =>
@@ -212,10 +217,15 @@ async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSet
   const getText = ({ text, variables }: SbdHost): string =>
     setVariables(text, createDelayVariable(startDelay, variables));
   if (!printOutcome(session, await writeSettings(session, differing, getText))) return session.error(REPEAT);
+  printDelay(session, setup);
+  return true;
+}
+
+function printDelay(session: Session, setup: SbdSetup): void {
+  const seconds = getDelaySeconds(setup);
   session.writeLine(
     `After a boot, a node joins the cluster ${seconds === 0 ? 'without a delay' : `with a delay of ${seconds} s`}.`,
   );
-  return true;
 }
 
 const DELAY_KEYWORDS = { auto: 'auto', yes: 'yes', no: 0 } as const;

@@ -1,5 +1,6 @@
 /** New resources from the metadata of an agent. */
 import { type ReactNode, useState } from 'react';
+import type { Completion } from '../../../planning/agents/new-primitives.ts';
 import { splitStatements } from '../../../planning/statements.ts';
 import { draftStore, showEdit } from '../../data/draft.ts';
 import { backend } from '../../data/live.ts';
@@ -17,9 +18,9 @@ export async function refuseExisting(create: string): Promise<void> {
 }
 
 /** Adds objects to the draft, and shows the plan. Rejects if one of them exists. */
-export async function addObjects(create: string): Promise<void> {
+export async function addObjects(create: string, completion?: Completion): Promise<void> {
   await refuseExisting(create);
-  await showEdit({ create });
+  await showEdit({ create, completion });
 }
 
 export const AddResource = (): ReactNode => (
@@ -32,13 +33,15 @@ function AgentDialog({ name }: { readonly name: string }): ReactNode {
   const { answer: agent, error } = useAgent(name);
   const [id, setId] = useState('');
   const [values, setValues] = useState<Values>({});
-  const text = formatPrimitive(id, { name, operations: agent?.operations ?? [] }, values);
+  const text = formatPrimitive(id, { name, operations: [] }, values);
+  const completion: Completion = { origin: 'statement', advice: agent ? { [name]: agent.advice } : {} };
   return (
     <Dialog
       title={name}
       manual="concepts/resources.md#a-primitive-one-service-on-one-node"
       action="Add to draft"
-      onSubmit={() => addObjects(text)}
+      isWaiting={agent === undefined && error === undefined}
+      onSubmit={() => addObjects(text, completion)}
     >
       <p className="hint" title={agent?.help}>
         {agent?.summary}
@@ -53,6 +56,12 @@ function AgentDialog({ name }: { readonly name: string }): ReactNode {
         />
       )}
       <pre>{text}</pre>
+      <p className="hint">The draft adds the advised monitor and timeouts, and its plan shows them.</p>
+      {agent?.advice.notes.map(({ text: note }) => (
+        <p key={note} className="hint">
+          Note: {note}.
+        </p>
+      ))}
     </Dialog>
   );
 }

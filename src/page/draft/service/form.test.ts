@@ -53,11 +53,12 @@ test('a wrong value and a value that another one needs are mistakes of their fie
   });
 });
 
-test('the conditions name the unit, and those about a disk need a disk', () => {
-  const withoutDisk = readApplication(SHOP).conditions.join('\n');
-  assert.match(withoutDisk, /"systemctl disable --now shop.service".*stay behind/s);
-  assert.doesNotMatch(withoutDisk, /fstab/);
-  assert.match(readApplication({ ...SHOP, device: '/dev/sdb1' }).conditions.join('\n'), /fstab/);
+test('the conditions name the gate, and those about a disk need a disk', () => {
+  const gate = readForm({ kind: 'gate', isAlternative: false, typed: { id: 'pool' } });
+  assert.match(gate.conditions.join('\n'), /"crm --wait resource param pool delete close"/);
+
+  assert.doesNotMatch(readApplication(SHOP).conditions.join('\n'), /Two mounts/);
+  assert.match(readApplication({ ...SHOP, device: '/dev/drbd0' }).conditions.join('\n'), /Two mounts/);
 });
 
 test('the note about a value that is left out names its field, and no command', () => {

@@ -1,6 +1,7 @@
 /** The form of a recipe, as data: its values, its mistakes and its conditions. */
 import { expectDefined } from '../../../core/base/assert.ts';
 import { lookUp } from '../../../core/base/table.ts';
+import { listInherent } from '../../../core/crm-language/recipes/conditions.ts';
 import type { Recipe, RecipeParameter } from '../../../core/crm-language/recipes/definition.ts';
 import { ID, type Values } from '../../../core/crm-language/recipes/parameter-types.ts';
 import { listNotesWithoutValue, TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
@@ -94,9 +95,10 @@ function listConditions(
   values: ReadonlyMap<string, string>,
 ): readonly string[] {
   const idle = Object.entries(parameters).flatMap(([key, { condition }]) =>
-    values.has(key) ? [] : condition,
+    values.has(key) ? [] : [condition],
   );
+  const relevant = conditions.filter(condition => !idle.some(other => other === condition));
   const insertValues = (command: string): string =>
     command.replace(/\b[A-Z]+\b/g, word => values.get(word.toLowerCase()) ?? word);
-  return conditions.filter(text => !idle.includes(text)).map(text => text.replace(/"[^"]*"/g, insertValues));
+  return listInherent(relevant).map(text => text.replace(/"[^"]*"/g, insertValues));
 }

@@ -1,5 +1,6 @@
 /** The last step: the plan for the new objects. */
 import { type ReactNode, useMemo } from 'react';
+import type { FormEdit } from '../../../planning/form-edits.ts';
 import { createDraft, type Draft } from '../../data/draft.ts';
 import { usePlanner } from '../../data/queries.ts';
 import { Pending } from '../../parts/controls.tsx';
@@ -11,8 +12,10 @@ import { Risks } from '../risks.tsx';
 const NO_CHANGE = createDraft({ base: '', version: '' });
 
 /** A draft of its own, which follows the commits of other users. The page's draft stays empty, also after "Cancel". */
-export function useServicePlan(create: string | undefined): DraftPlan & { readonly draft: Draft } {
-  const { answer: edit, error } = usePlanner('edit', create === undefined ? undefined : { create });
+export function useServicePlan(
+  objects: Pick<FormEdit, 'create' | 'completion'> | undefined,
+): DraftPlan & { readonly draft: Draft } {
+  const { answer: edit, error } = usePlanner('edit', objects);
   const [problem] = edit?.problems ?? [];
   const draft = useMemo(
     () =>

@@ -1,6 +1,7 @@
 /** "Add a service": one dialog leads from the kind of service to the commit. */
 import { type ReactNode, useState } from 'react';
 import { flushSync } from 'react-dom';
+import type { Completion } from '../../../planning/agents/new-primitives.ts';
 import { commitDraft, commitStore, draftStore } from '../../data/draft.ts';
 import { backend, live } from '../../data/live.ts';
 import { select } from '../../data/selection.ts';
@@ -8,15 +9,18 @@ import { Dialog, type DialogProps, dialogStore } from '../../parts/dialog.tsx';
 import { describeCommit } from '../commit.tsx';
 import { isChanged } from '../draft.tsx';
 import { addObjects, refuseExisting } from '../forms/add.tsx';
+import { isRefused } from '../risks.tsx';
 import { Fields } from './fields.tsx';
 import { type Entries, getRecipe, readForm, rewordNotes, type ServiceForm } from './form.ts';
 import { Kinds } from './kinds.tsx';
 import { ServicePlan, useServicePlan } from './plan.tsx';
+import { requestUnitAdvice } from './unit-advice.ts';
 
 /** The recipe with the values of the form. */
 interface Filled {
   readonly text: string;
   readonly notes: readonly string[];
+  readonly completion: Completion;
 }
 
 type Step =
@@ -41,7 +45,9 @@ export interface ServiceDialogProps {
 export function ServiceDialog({ onAdded }: ServiceDialogProps): ReactNode {
   const [step, setStep] = useState<Step>({ name: 'kind' });
   const [entries, setEntries] = useState<Entries>();
-  const planned = useServicePlan(step.name === 'plan' ? step.filled.text : undefined);
+  const planned = useServicePlan(
+    step.name === 'plan' ? { create: step.filled.text, completion: step.filled.completion } : undefined,
+  );
 
   const showStep = (title: string, { children, ...props }: StepProps): ReactNode => (
     <Dialog title={title} {...props}>
@@ -98,7 +104,8 @@ export function ServiceDialog({ onAdded }: ServiceDialogProps): ReactNode {
       manual,
       action: joinsDraft ? 'Add to draft' : 'Show the plan',
       staysOpen: !joinsDraft,
-      onSubmit: () => (joinsDraft ? addObjects(filled.text) : setStep({ name: 'plan', filled })),
+      onSubmit: () =>
+        joinsDraft ? addObjects(filled.text, filled.completion) : setStep({ name: 'plan', filled }),
       onBack: () => setStep({ name: 'fields' }),
       children: <Conditions conditions={form.conditions} notes={filled.notes} joinsDraft={joinsDraft} />,
     });
@@ -106,7 +113,7 @@ export function ServiceDialog({ onAdded }: ServiceDialogProps): ReactNode {
   const { plan, dangers, isChecked, planAgain } = planned;
   const commit = async (): Promise<void> => {
     if (plan === undefined) return;
-    await commitDraft(planned.draft, plan, '').finally(planAgain);
+    await commitDraft(planned.draft, plan).finally(planAgain);
     flushSync(() => dialogStore.set(null));
 
     // Only the page Draft shows that a change without quorum can be lost.
@@ -115,8 +122,8 @@ export function ServiceDialog({ onAdded }: ServiceDialogProps): ReactNode {
   };
   return showStep(title, {
     manual,
-    action: describeCommit(plan, dangers),
-    isWaiting: !isChecked,
+    action: isRefused(plan) ? 'Commit' : describeCommit(plan, dangers),
+    isWaiting: !isChecked || isRefused(plan),
     onSubmit: commit,
     onBack: () => setStep(hasConditions(filled) ? { name: 'conditions', filled } : { name: 'fields' }),
     children: <ServicePlan {...planned} />,
@@ -148,7 +155,14 @@ async function fillRecipe(form: ServiceForm): Promise<Filled> {
   const filled = await backend.query('recipe', { name, values, text: draftStore.get()?.text });
   if (!filled.ok) throw new Error(filled.message);
   await refuseExisting(filled.text);
-  return { text: filled.text, notes: rewordNotes(form, filled.notes) };
+
+  const advice = await requestUnitAdvice(filled.text);
+  const ofUnits = Object.values(advice).flatMap(({ notes }) => notes.map(({ text }) => `${text}.`));
+  return {
+    text: filled.text,
+    notes: [...rewordNotes(form, filled.notes), ...ofUnits],
+    completion: { origin: 'recipe', advice },
+  };
 }
 
 interface ConditionsProps {

@@ -59,7 +59,7 @@ const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true',
 function setDefaults(now: Situation): Next {
   if (now.status?.resourceDefaults !== undefined) return undefined;
   return performOnce(now, {
-    kind: 'set-resource-defaults',
+    kind: 'set-defaults',
     values: RESOURCE_DEFAULTS,
     hosts: now.hosts.slice(0, 1),
   });

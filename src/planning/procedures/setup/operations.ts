@@ -49,7 +49,7 @@ export type NodeOperation =
   | { readonly kind: 'remove-device-client' }
   /** These two change the CIB. */
   | { readonly kind: 'delete-node'; readonly name: string }
-  | { readonly kind: 'set-resource-defaults'; readonly values: Readonly<Record<string, string>> };
+  | { readonly kind: 'set-defaults'; readonly values: Readonly<Record<string, string>> };
 
 /** Completes "cannot …". */
 export function describeOperation(operation: NodeOperation): string {
@@ -73,8 +73,8 @@ export function describeOperation(operation: NodeOperation): string {
       return 'stop corosync-qdevice';
     case 'delete-node':
       return `delete ${operation.name} from the configuration`;
-    case 'set-resource-defaults':
-      return 'set the defaults of resources';
+    case 'set-defaults':
+      return 'limit the group haclient, and set the defaults of resources';
     default:
       return unreachable(operation);
   }

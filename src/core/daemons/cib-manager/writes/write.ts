@@ -10,6 +10,7 @@ import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
+import { hideSecretsInCib, seesSecrets } from '../../../cib/access/hide-secrets.ts';
 import {
   type CibCall,
   type CibFailure,
@@ -21,12 +22,11 @@ import {
 import type { WriteContext } from '../../../cib/finalize-change.ts';
 import { type Caller, performCall } from '../../../cib/perform-call.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { peerCan } from '../../../cluster/protocol.ts';
 import type { CibWriteMessage } from '../../../messages/cib.ts';
+import { TRIAL_ANSWER } from '../../../messages/cib-codec.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
-import { element } from '../../../xml/element.ts';
 import { userOf } from '../../client-access.ts';
 import { hostNow, ruleTime } from '../../host-clock.ts';
 import { recordUnsharedChanges } from '../agreement/dropped-changes.ts';
@@ -46,11 +46,11 @@ import {
   type Turn,
   updateAgreed,
 } from '../turn.ts';
+import { admitWrite, findUserForPeers } from './admission.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
 import { explainUnsafeMaintenanceEnd } from './maintenance.ts';
-import { refuseNewGate } from './new-gates.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;
@@ -78,28 +78,28 @@ function answerQuery(turn: Turn, request: Request): ClientReply {
   if (body.input?.name === TRIAL) return answerTrial(turn, request);
 
   const caller = { user: userOf(identity), now: hostNow(turn.env) };
-  const outcome = performCall(cib, body, { validate: () => [] }, caller);
+  // The secrets are hidden before the query, because the predicate of an XPath could test their values.
+  const shown = seesSecrets(cib, caller.user, caller.now) ? cib : hideSecretsInCib(cib, ruleTime(turn.env));
+  const outcome = performCall(shown, body, { validate: () => [] }, caller);
   return outcome.ok ? { ok: true, ...(outcome.output && { output: outcome.output }) } : outcome;
 }
 
 /** Answers a *trial*: a query for the refusal that its patchsets would get as writes, one after the other. The CIB stays unchanged. */
 function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
-  const caller = { user: userOf(identity), now: hostNow(turn.env) };
+  const caller = { user: userOf(identity), ...ruleTime(turn.env) };
   let cib = getCib(turn);
   for (const input of body.input?.children.slice(0, MAX_TRIAL_PATCHSETS) ?? []) {
-    const call = { ...body, operation: 'patch', input } as const;
+    const admission = admitWrite(cib, { ...body, operation: 'patch', input }, caller);
+    if (!admission.ok) return admission;
+
+    const { call } = admission;
     const check = checkWrite(cib, () => performWrite(cib, call, { validate: turn.env.validate }, caller));
     const outcome = check.ok ? check.outcome : check;
     if (!outcome.ok) return outcome;
-
-    const refusal = refuseNewGate(turn, { before: cib, after: outcome.cib });
-    if (refusal !== undefined) return refusal;
     cib = outcome.cib;
   }
 
-  // A client that deletes resources may rely on shields only if any DC would obey them; see `cib/deletion-request.ts`.
-  const canShield = turn.state.view.peers.every(peer => peerCan(turn.env, peer, 'shields-resources'));
-  return { ok: true, output: element(TRIAL, { shields: String(canShield) }) };
+  return { ok: true, output: TRIAL_ANSWER };
 }
 
 /** Ends each step: sends the writes that are due in one message. */
@@ -120,13 +120,25 @@ export function sendUnsentWrites(turn: Turn): void {
     }
 
     expectedCib = predictCib(turn, expectedCib, writes.slice(expectedWrites));
-    expectedCib = addCheckedWrite(turn, writes, request, expectedCib);
+    const admitted = admitRequest(turn, request, expectedCib);
+    if (admitted !== undefined) expectedCib = addCheckedWrite(turn, writes, admitted, expectedCib);
     expectedWrites = writes.length;
   }
 
   // If all were refused, no message will arrive and start another step. So the next batch follows now.
   if (writes.length === 0) sendUnsentWrites(turn);
   else multicast(turn, { kind: 'writes', writes });
+}
+
+/** Returns the request to send, or answers it with its refusal. */
+function admitRequest(turn: Turn, request: Request, cib: XmlElement): Request | undefined {
+  const { requester, body, identity } = request;
+  if (requester.kind !== 'client') return request;
+
+  const admission = admitWrite(cib, body, { user: userOf(identity), ...ruleTime(turn.env) });
+  if (admission.ok) return { ...request, body: { kind: 'cib', ...admission.call } };
+  sendReply(turn, requester, admission);
+  return undefined;
 }
 
 function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMessage[]): XmlElement {
@@ -177,11 +189,9 @@ function addCheckedWrite(
   // `after` is also absent for a write that this CIB refuses. That write is still sent: writes of other nodes may arrive first.
   const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
 
-  // A client's write must reach no other node if it exceeds a limit, causes an exception, cannot be saved, or adds a gate that a peer of an
-  // earlier release cannot run. A daemon's write is always sent.
-  const refusal = check.ok ? after && refuseNewGate(turn, { before, after }) : check;
-  if (refusal !== undefined && isByClient) {
-    sendReply(turn, requester, refusal);
+  // A client's write must reach no other node if it exceeds a limit, causes an exception, or cannot be saved. A daemon's write is always sent.
+  if (!check.ok && isByClient) {
+    sendReply(turn, requester, check);
     return before;
   }
 
@@ -327,7 +337,7 @@ function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }
   if (cached !== undefined) return cached;
 
   // Time and origin come from the message, so that every node writes the same.
-  const { request, identity, sentAt: now, zoneOffset = 0 } = write;
+  const { request, identity, sentAt: now, zoneOffset } = write;
   const origin = {
     time: now,
     zoneOffset,
@@ -337,7 +347,8 @@ function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }
   };
 
   const validate = isValid ? () => [] : turn.env.validate;
-  const outcome = performWrite(before, request, { validate, origin }, { user: userOf(identity), now });
+  const user = findUserForPeers(before, userOf(identity), now);
+  const outcome = performWrite(before, request, { validate, origin }, { user, now });
   outcomes.set(before, outcome);
   return outcome;
 }

@@ -20,6 +20,7 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
+import { listPrecedingStops } from '../node/units-on-disks.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import {
   deleteClusterState,
@@ -157,9 +158,11 @@ export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0
     findExecutorOptions(turn.state.executorOptions.table, action.resource?.id ?? ''),
   );
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay')) || 0;
+  const precedingStops = listPrecedingStops(turn, action.operation, action.resource?.id ?? '');
+  const stopTime = precedingStops.reduce((sum, { stopTimeout }) => sum + stopTimeout, 0);
 
   const start = addDuration(turn.env.now, milliseconds(queueTime));
-  const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));
+  const deadline = addDuration(start, milliseconds(stopTime + timeout + startDelay + clusterDelay));
   updateDcState(turn, { actionDeadlines: withEntry(getDcState(turn).actionDeadlines, action.id, deadline) });
 }
 

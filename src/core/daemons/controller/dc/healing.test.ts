@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatPrimitive } from '../../../../../test/support/clusters/stated-cluster.ts';
-import { b, createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { type LoneController, startDc } from '../../../../../test/support/machines/lone-controller.ts';
-import { type Clearing, OUTDATED_PEERS, readHealingNotes } from '../../../cib/healing-notes.ts';
+import { type Clearing, readHealingNotes } from '../../../cib/healing-notes.ts';
 import { formatPlace } from '../../../cib/note-fields.ts';
-import { attribute, element } from '../../../xml/element.ts';
-import { markOutdatedPeers } from './healing.ts';
 
 const RESOURCES = ['disk', 'db', 'web', 'other'].map(id => formatPrimitive(id)).join('');
 const NO_NOTES = readHealingNotes(undefined);
@@ -58,12 +55,6 @@ test('the scheduler waits for the end of all fail counts that an attempt clears,
       .take(/^compute/).length,
     1,
   );
-});
-
-test('the input of self-heal names only the peers whose release lacks it', () => {
-  const turn = createDcTurn();
-  const env = { ...turn.env, protocolOf: (node: string) => (node === b ? 3 : 4) };
-  assert.equal(attribute(markOutdatedPeers({ ...turn, env }, element('cib')), OUTDATED_PEERS), 'b');
 });
 
 test('a cleanup releases the brake only for its resource, node and operation', () => {

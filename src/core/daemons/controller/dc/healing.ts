@@ -6,22 +6,19 @@
  * 3. Each fail count leaves the CIB in its own write. Only the end of all was rehearsed, so the scheduler waits for that.
  */
 
-import { formatList } from '../../../base/text.ts';
 import { addDuration, earliest, seconds } from '../../../base/time.ts';
 import {
   findNotesElement,
   formatHealingNotes,
   type HealingStep,
-  OUTDATED_PEERS,
   readHealingNotes,
 } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
 import type { Place } from '../../../cib/note-fields.ts';
 import { createRetryRequest, getHoldKind, hasDelayedStart } from '../../../cib/retry-note.ts';
-import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
-import { attribute, child, element, withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import {
   deleteClusterState,
@@ -40,12 +37,6 @@ import { requestTransition } from './transition-requests.ts';
 const CLEARING_TIMEOUT = seconds(1);
 /** The starts of the failover come first. */
 const RECHECK_AFTER_FENCING = seconds(1);
-
-/** Names the peers whose release lacks `self-heal` in the scheduler's input. No attempt begins while there is one. */
-export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlElement {
-  const outdated = [...state.view.peers].filter(peer => !peerCan(env, peer, 'heals'));
-  return outdated.length === 0 ? cib : withAttribute(cib, OUTDATED_PEERS, formatList(outdated));
-}
 
 export function takeHealingStep(turn: Turn, { notes, clearings }: HealingStep): void {
   for (const input of formatHealingNotes(notes)) writeNotes(turn, input);

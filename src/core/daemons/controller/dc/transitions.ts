@@ -51,7 +51,7 @@ import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { listFencingRetries, retryDueFencings } from './fencing-retries.ts';
-import { markOutdatedPeers, takeHealingStep } from './healing.ts';
+import { takeHealingStep } from './healing.ts';
 import { adoptActionsOfAbsentNodes, continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
@@ -326,8 +326,7 @@ function runScheduler(turn: Turn): void {
 /** The CIB with the facts that only the DC has. These are not written. */
 function createSchedulerInput(turn: Turn): XmlElement {
   const withoutEndedShields = dropEndedShields(turn);
-  const withOutdatedPeers = markOutdatedPeers(turn, withoutEndedShields);
-  const withQuorumLoss = addQuorumLoss(turn.state, withOutdatedPeers);
+  const withQuorumLoss = addQuorumLoss(turn.state, withoutEndedShields);
   return addFencedInstances(withQuorumLoss, getDcState(turn).fencedInstances);
 }
 

@@ -12,7 +12,7 @@ const formatResource = (id: string, attribute = 'serves') =>
 function start({ verdicts = [], inCib = undefined } = {}): LoneController {
   const node = new LoneController({ resources: formatResource('r') + formatResource('twin') });
   if (inCib !== undefined) node.setAttributes('a', { serves: inCib });
-  node.listing = { verdicts, answersPings: true };
+  node.listing = { verdicts };
   return node.start('b');
 }
 

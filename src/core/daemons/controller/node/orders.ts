@@ -29,6 +29,7 @@ import { HISTORY_DELETED, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf, requestMetadata } from './metadata.ts';
 import { changeTimeAfterPeers, migrateToKey } from './migration-protocol.ts';
 import { shareParameters } from './service-parameters.ts';
+import { selectStoppedUnits } from './units-on-disks.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
 
@@ -138,7 +139,8 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
     return;
   }
 
-  const action = createExecutorAction(turn, order);
+  const unitsToStop = selectStoppedUnits(turn, order);
+  const action = { ...createExecutorAction(turn, order), ...(unitsToStop.length > 0 && { unitsToStop }) };
   const { resource, operation, interval } = action;
   addToBurst(turn, action.call);
   updateLocal(turn, { nextCall: local.nextCall + 1, running: withRunningAction(local.running, action) });

@@ -55,7 +55,7 @@ export function handleExecutorConnection(turn: Turn, kind: `executor-${'connecte
   }
 
   updateLocal(turn, { executor: 'listing' });
-  sendToExecutor(turn, { kind: 'list', readsChecks: true });
+  sendToExecutor(turn, { kind: 'list' });
   expectAnswer(turn);
 }
 

@@ -21,6 +21,7 @@ import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata }
 import { isRecordedByTarget } from './migration-protocol.ts';
 import { restoreInstanceNumber } from './numbered-instances.ts';
 import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { awaitsLaterUnit, hasFoundLaterUnit } from './units-on-disks.ts';
 import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
@@ -59,9 +60,11 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   // The end of a connection would make a running action on its node fail.
   if (isConnectionBusy(turn.state, order)) return waitingOrder;
 
-  // The order moves a connection that has ended since. The failure of this move would have the remote node fenced.
-  if (isOutdatedHandover(turn.state, order))
-    return void rejectOrder(turn, waitingOrder, 'the connection has ended');
+  // The disk would be mounted over the files of a unit that a probe adopts.
+  if (awaitsLaterUnit(turn, order)) return waitingOrder;
+
+  const change = findChangeSincePlan(turn, order);
+  if (change !== undefined) return void rejectOrder(turn, waitingOrder, change);
 
   // A start, promotion or migration runs only after the CIB has confirmed its pending record.
   if (isWrittenAhead(order.operation)) {
@@ -111,6 +114,13 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   );
   executeOrder(turn, order);
   return undefined;
+}
+
+/** Returns why the DC must decide again. */
+function findChangeSincePlan(turn: Turn, order: ResourceOrder): string | undefined {
+  // The order moves a connection that has ended since. The failure of this move would have the remote node fenced.
+  if (isOutdatedHandover(turn.state, order)) return 'the connection has ended';
+  return hasFoundLaterUnit(turn, order) ? 'a later unit of its group may be active' : undefined;
 }
 
 function checkMigrationTarget({ state }: Turn, order: ResourceOrder): 'offline' | 'unrecorded' | 'ready' {

@@ -62,8 +62,8 @@ function findNode(reply: ExecutorReply): string | undefined {
 }
 
 /** After each connection to the executor, its list decides which connections to remote nodes exist. */
-function handleListings(turn: Turn, listings: readonly ConnectionListing[] | undefined): void {
-  const byName = new Map(listings?.map(listing => [nodeName(listing.node), listing]));
+function handleListings(turn: Turn, listings: readonly ConnectionListing[]): void {
+  const byName = new Map(listings.map(listing => [nodeName(listing.node), listing]));
   for (const name of new Set([...turn.state.servedNodes.keys(), ...byName.keys()])) {
     const listing = byName.get(name);
     const connection = listing && readConnection(listing);
@@ -99,7 +99,7 @@ function withdrawMigrationsTo(turn: Turn, name: NodeName): void {
 const setListing = (turn: Turn, listing: NodeListing): void =>
   updateLocal(turn, {
     executor: 'listing',
-    listing: { ...listing, kind: 'listed' },
+    listing: { ...listing, kind: 'listed', connections: [] },
     metadataRequests: new Map(),
   });
 

@@ -47,6 +47,8 @@ const EMPTY_LISTING: Listing = {
   unacknowledged: [],
   known: [],
   begun: [],
+  stopped: [],
+  connections: [],
 };
 
 /** `resumed`: the connection is that of the previous `pacemakerd`, which has saved the history. */

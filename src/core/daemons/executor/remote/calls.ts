@@ -35,7 +35,7 @@ import {
   type Run,
   type Turn,
 } from '../state.ts';
-import { addNoPartsReason } from '../verify-stop.ts';
+import { getCurrentAction } from '../stray-copies.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
 import { loseConnection } from './link.ts';
@@ -57,12 +57,12 @@ const findRun = ({ work }: Connection, effect: EffectId): NodeRun | undefined =>
 };
 
 const getTimeout = (run: NodeRun): Duration =>
-  (run.kind === 'action' && run.action.timeout) || DEFAULT_TIMEOUT;
+  (run.kind === 'action' && getCurrentAction(run).timeout) || DEFAULT_TIMEOUT;
 
 /** The options that the daemon acts on. Each repetition of a monitor is a call of its own. */
 function selectOptions({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'options'> {
   if (run.kind !== 'action') return {};
-  const all = getOptions(state, run.action);
+  const all = getOptions(state, getCurrentAction(run));
   const options = collectOptions(({ field }, key) => (field === undefined ? undefined : all[key]));
   return isAnyOptionOn(options) ? { options } : {};
 }
@@ -79,7 +79,9 @@ function findCheckTime(turn: Turn, run: NodeRun): Instant {
   const { options } = selectOptions(turn, run);
   const timeout = getTimeout(run);
   const total =
-    run.kind === 'action' && options ? extendTimeout(run.action.operation, timeout, options) : timeout;
+    run.kind === 'action' && options
+      ? extendTimeout(getCurrentAction(run).operation, timeout, options)
+      : timeout;
   return addDuration(turn.env.now, milliseconds(total + RESULT_MARGIN));
 }
 
@@ -136,8 +138,9 @@ function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly acti
     const resource = `${formatAgentKey(run.agent).replaceAll(/[:/]/g, '.')}+meta-data`;
     return { agent: run.agent, action: { ...once, resource, operation: 'meta-data', parameters: {} } };
   }
-  const { agent, resource, parameters, userData } = run.action;
-  const operation = run.isRouteTrial ? chooseTrialOperation(run.action) : run.action.operation;
+  const current = getCurrentAction(run);
+  const { agent, resource, parameters, userData } = current;
+  const operation = run.isRouteTrial ? chooseTrialOperation(current) : current.operation;
   return {
     agent,
     action: { ...once, resource, operation, parameters, ...(userData === undefined ? {} : { userData }) },
@@ -227,18 +230,13 @@ function finishCall(
     return;
   }
 
-  // A daemon of 0.3.0 accepts options but ignores `verify-stop`, so it has checked no parts of the service. The exit reason lets the health
-  // warn of that.
-  const isUnverified = getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
-  const markedOutcome = isUnverified ? addNoPartsReason(run, outcome) : outcome;
-
   // Only our daemon masks secrets, and the output goes to the log.
   const isOurDaemon = connection.daemon?.keepsResults;
   const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
 
   // The daemon does not report `executedNothing`, which decides whether a stop is needless; see `../stopped-resources.ts`.
   const ended = { ...run, executedNothing: isSpawnFailure(outcome) };
-  changeWork(turn, connection, inner => endRun(inner, ended, markedOutcome, errors));
+  changeWork(turn, connection, inner => endRun(inner, ended, outcome, errors));
 }
 
 /** Distinguishes a slow action from a dead node. An overdue call gets a poke of the daemon and a second timeout, and then fails. */

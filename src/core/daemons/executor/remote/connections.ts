@@ -92,7 +92,7 @@ export function handleRequestForNode(turn: Turn, node: string, handle: (turn: Tu
   changeConnection(turn, node, connection => changeWork(turn, connection, handle));
 }
 
-/** A daemon of 0.5.0 refuses this command, and its start continues. */
+/** Only our daemon can interrupt a start. On another one, the start continues. */
 export function interruptRemoteStart(turn: Turn, node: string, resource: string): void {
   changeConnection(turn, node, connection => {
     if (isRegistered(connection) && connection.daemon?.supportsOptions)

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { openConnection } from '../../../../../test/support/machines/connection-fixture.ts';
 import { HINT_NOTIFICATION } from '../../../messages/remote.ts';
 import { decodeRequest, encodeRequest } from '../../../messages/remote-request-codec.ts';
-import { NO_PARTS_REASON } from '../../../model/executor-options.ts';
 
 const OPTIONS = { monitorsEarly: true, monitorRetries: 1, killsService: true };
 
@@ -51,17 +50,11 @@ test("the options have no effect with Pacemaker's daemon", () => {
   assert.deepEqual(listResults(), [1]);
 });
 
-test('verify-stop reaches the daemon, and a start on a daemon of 0.3.0 has found no parts', () => {
-  for (const [daemon, reason] of [
-    [{ verifiesStops: true }, undefined],
-    [{}, NO_PARTS_REASON],
-  ]) {
-    const { bench, finish } = setUp({ supportsOptions: true, ...daemon });
-    bench.request({ kind: 'set-options', options: { web: { verifiesStop: true } } });
-    bench.orderService(10, 'start');
-    assert.deepEqual(finish(0), { verifiesStop: true });
-    assert.equal(bench.replies.findLast(({ kind }) => kind === 'result').result.exitReason, reason);
-  }
+test('verify-stop reaches the daemon', () => {
+  const { bench, finish } = setUp({ supportsOptions: true });
+  bench.request({ kind: 'set-options', options: { web: { verifiesStop: true } } });
+  bench.orderService(10, 'start');
+  assert.deepEqual(finish(0), { verifiesStop: true });
 });
 
 test('reset-connections reaches the daemon', () => {

@@ -9,18 +9,19 @@ export type TaskRequest = Extract<ExecutorRequest, { readonly kind: 'run-task' }
 
 export function requestRemoteTask(turn: Turn, connection: Connection, { id, task }: TaskRequest): void {
   const { node, daemon } = connection;
-  if (!isRegistered(connection)) {
+  if (task.kind === 'inspect') {
+    reportTask(turn, id, refuseTask('unsupported', `${node} is a remote node, which performs no inspection`));
+  } else if (!isRegistered(connection)) {
     reportTask(turn, id, refuseTask('not-connected', `${node} is offline`));
-  } else if (!daemon?.runsTasks) {
-    const cause = `pacemaker-remoted on ${node} is Pacemaker's, or that of a release before 0.8.0`;
+  } else if (!daemon?.supportsOptions) {
+    const cause = `pacemaker-remoted on ${node} is Pacemaker's, or too old`;
     reportTask(turn, id, refuseUnsupportedTask(task.kind, node, cause));
   } else {
     sendCommand(turn, connection, { kind: 'run-task', task }, { kind: 'run-task', id });
   }
 }
 
-/** Drops the answer if its `pacemakerd` has disconnected. */
+/** The next `pacemakerd` ignores the answer to a request of its predecessor. */
 export function reportTask(turn: Turn, id: string, answer: TaskAnswer): void {
-  if (turn.state.reportsTasks)
-    turn.effects.push({ kind: 'reply', reply: { kind: 'task-ended', id, answer } });
+  turn.effects.push({ kind: 'reply', reply: { kind: 'task-ended', id, answer } });
 }

@@ -1,0 +1,48 @@
+/**
+ * The *harms*: dangers that the product can establish before a change. The shell, the API and the page refuse a change that adds one.
+ * A recipe lists those that concern it, and its help shows these texts.
+ */
+
+/** The configuration alone shows these. `planning/risks/harms.ts` has a finder for each. */
+const OF_CONFIGURATION = {
+  'taken-address': 'a node or another resource has the address',
+  'taken-unit': 'another resource has the unit',
+  'taken-disk': 'another resource mounts the disk',
+  'unstable-disk-name': 'the disk has a name such as /dev/sdb, which can be another disk after a boot',
+  'healed-data':
+    'self-heal=true is declared for a service with data, which could then start while you repair them',
+  'watched-primary':
+    "the watch of a cable would outweigh the scores by which a database's agent chooses the primary",
+} as const;
+
+/** Each host has to be asked for these: `node-check/harms.ts`. */
+const OF_HOSTS = {
+  'boot-start': 'a boot of a host starts the service outside the cluster, as with an enabled unit',
+  'boot-mount': 'a boot of a host mounts the disk or the folder, as with a line of /etc/fstab',
+  'present-mount': 'a host has mounted the disk in another folder',
+  'same-disk': 'another resource mounts the disk under another name',
+  'hidden-files': 'a host has files in the mount point, which the disk would hide',
+  'host-address': 'a host has the address, or adds it at boot',
+  'unfenced-mirror': 'the resource of DRBD has no fencing policy, so an outdated disk could be promoted',
+  'nfs-leftover': 'an init script or a running nfsdcld would make a move of the NFS server fail',
+  'local-database': 'MariaDB or MySQL runs on a host, or the disk would hide its databases',
+  'loopback-database': 'MariaDB or MySQL listens only on the loopback, so no client would reach its address',
+} as const;
+
+/** The set-ups of the databases ask their servers for these: `crmsh/databases` and `crmsh/postgresql`. No option forces them. */
+const OF_SET_UPS = {
+  'unchosen-data': 'a node has data that primary= and replace= do not settle, or it does not answer',
+  'other-starter': 'another enabled unit starts the server at boot',
+  'refused-login': 'the agent cannot log in to the server',
+  'ignored-dump': 'the keys of the primary are only in a dump, which Redis ignores with appendonly',
+  'closed-redis': 'Redis does not admit other hosts, or the nodes have different passwords or ports',
+  'unreplicated-table': 'a table has the engine MyISAM or Aria, whose writes Galera does not replicate',
+  'missing-galera': 'MariaDB lacks the settings for Galera',
+} as const;
+
+export type ConfigurationHarm = keyof typeof OF_CONFIGURATION;
+export type HostHarm = keyof typeof OF_HOSTS;
+export type Harm = ConfigurationHarm | HostHarm | keyof typeof OF_SET_UPS;
+
+/** Each text continues "It is refused if". */
+export const HARMS: Readonly<Record<Harm, string>> = { ...OF_CONFIGURATION, ...OF_HOSTS, ...OF_SET_UPS };

@@ -1,0 +1,34 @@
+/** The scripts that also change the hosts. Their code is loaded only when one of them runs. */
+import type { Template } from '../../core/crm-language/recipes/definition.ts';
+import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import { RESTORE, TAKEOVER } from '../../core/crm-language/recipes/postgresql.ts';
+import { TERMINAL_RECIPES } from '../../core/crm-language/recipes/terminal-recipes.ts';
+import type { Session } from '../session/session.ts';
+
+export const HOST_SCRIPTS: Readonly<Record<string, Template>> = {
+  ...TERMINAL_RECIPES,
+  'postgresql-takeover': TAKEOVER,
+  'postgresql-restore': RESTORE,
+};
+
+export const isHostScript = (name = ''): boolean => Object.hasOwn(HOST_SCRIPTS, name);
+
+/** The scripts that repair PostgreSQL act on the resource that its set-up has created. */
+export const getDefaultId = (name: string): string => (name.startsWith('postgresql-') ? 'postgresql' : name);
+
+export async function runHostScript(
+  session: Session,
+  name: string,
+  values: Values,
+  options: { readonly isPlan: boolean },
+): Promise<boolean> {
+  if (name === 'redis' || name === 'galera') {
+    const { setUpServers } = await import('../databases/set-up.ts');
+    return name === 'redis'
+      ? setUpServers(session, (await import('../databases/redis.ts')).REDIS_KIND, values, options)
+      : setUpServers(session, (await import('../databases/galera.ts')).GALERA_KIND, values, options);
+  }
+
+  const { runDatabaseScript } = await import('../postgresql/run-script.ts');
+  return runDatabaseScript(session, name, values, options);
+}

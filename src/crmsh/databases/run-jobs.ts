@@ -1,0 +1,37 @@
+import { join } from 'node:path';
+import type { Failure } from '../../core/base/failure.ts';
+import { runOnHost } from '../../observation/host-access.ts';
+import type { GLANCE } from '../../observation/observe.ts';
+import { findProjectFolder } from '../../system/project-folder.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { findHostFailure } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../session/session.ts';
+
+interface JobOptions extends Partial<typeof GLANCE> {
+  /** A program of `bin/launch`, with its arguments. */
+  readonly command: string;
+  /** Completes "cannot …". */
+  readonly purpose: string;
+}
+
+/** Returns the output of each host. The job is the input of the command, because it can have a password. */
+export async function runJobs<Target extends ClusterHost>(
+  session: Session,
+  hosts: readonly Target[],
+  createJob: (host: Target) => object,
+  { command, purpose, ...limits }: JobOptions,
+): Promise<readonly string[] | Failure> {
+  const script = `${quoteForShell(join(findProjectFolder(), 'bin/launch'))} ${command}`;
+  const results = await Promise.all(
+    hosts.map(host =>
+      runOnHost(session, host, {
+        script,
+        input: JSON.stringify(createJob(host)),
+        timeoutSeconds: 600,
+        ...limits,
+      }),
+    ),
+  );
+  return findHostFailure(hosts, results, purpose) ?? results.map(({ output }) => output);
+}

@@ -1,0 +1,94 @@
+/** The servers of Redis or MariaDB on the hosts, and what differs between the set-ups of the two. */
+import { randomUUID } from 'node:crypto';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';
+import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import type { Job, ServerFacts, Step } from '../../databases/job.ts';
+import type { Session } from '../session/session.ts';
+import type { Host, Request } from './request.ts';
+import type { Rivalry } from './request-checks.ts';
+import { runJobs } from './run-jobs.ts';
+
+export type Server<Facts extends ServerFacts = ServerFacts> = Host & Facts;
+
+export interface Choice {
+  /** The server from which all others get their data. Absent if the agent can choose it. */
+  readonly leader: string | undefined;
+  /** Further values for the text of the recipe. */
+  readonly values: Values;
+}
+
+export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
+  /** Of the script, and of its agent. */
+  readonly name: Job['program'];
+  readonly recipe: TerminalRecipe;
+  /** The hosts that get a server, or the mistake in the values. */
+  readonly selectHosts: (request: Request, values: Values) => readonly Host[] | Failure;
+  /** Refuses unless the data of each host are served, or the user has given them up. */
+  readonly choose: (request: Request, servers: readonly Server<Facts>[], values: Values) => Choice | Failure;
+  /** The lines of the plan for one host, after the stop of its server. */
+  readonly describeSteps: (server: Server<Facts>, choice: Choice) => readonly string[];
+  /** A running leader must write its data to the disk in another form, before its stop. */
+  readonly persistsLeader: boolean;
+  /** Tells the agent which server to promote, if it does not find that on the hosts. */
+  readonly recordLeader?: (session: Session, request: Request, leader: string) => Promise<true | Failure>;
+  /** Otherwise the server of an unpromoted instance does not run. */
+  readonly hasReplicas: boolean;
+  /** The resources that must be active at the end, besides the clone. */
+  readonly listFurtherResources: (request: Request) => readonly string[];
+  /** Why the servers do not replicate, although the cluster has started them. */
+  readonly listStragglers?: (servers: readonly Server<Facts>[], primary: string) => readonly string[];
+  /** The run on an existing service. It stops no server, and replaces no data. */
+  readonly repeat: (
+    session: Session,
+    request: Request,
+    values: Values,
+    isPlan: boolean,
+  ) => Promise<true | Failure>;
+}
+
+type Kind = Pick<DatabaseKind<ServerFacts>, 'name' | 'program'>;
+
+/** The digests of passwords can be compared only within one command. */
+const SALT = randomUUID();
+
+export const runStep = <Target extends Host>(
+  session: Session,
+  { kind, request }: { readonly kind: Kind; readonly request: Request },
+  hosts: readonly Target[],
+  selectStep: (host: Target) => Step,
+): Promise<readonly string[] | Failure> =>
+  runJobs(
+    session,
+    hosts,
+    (host): Job => ({
+      program: kind.name,
+      step: selectStep(host),
+      parameters: request.parameters,
+      salt: SALT,
+    }),
+    { command: 'database-setup', purpose: `set up ${kind.program}` },
+  );
+
+/** A login script can print lines before the answer. */
+function parseAnswer(output: string): object | undefined {
+  try {
+    return JSON.parse(output.slice(output.lastIndexOf('\n') + 1));
+  } catch {
+    return undefined;
+  }
+}
+
+export async function inspectServers<Facts extends ServerFacts>(
+  session: Session,
+  subject: { readonly kind: DatabaseKind<Facts>; readonly request: Request },
+  hosts: readonly Host[],
+): Promise<readonly Server<Facts>[] | Failure> {
+  const outputs = await runStep(session, subject, hosts, () => 'inspect');
+  if (isExpectedFailure(outputs)) return outputs;
+
+  const servers = hosts.map((host, i) => ({ ...(parseAnswer(outputs[i] ?? '') as Facts), ...host }));
+  // A missing answer must not look like a host without data.
+  const silent = servers.find(({ hasData }) => typeof hasData !== 'boolean');
+  return silent === undefined ? servers : failWith(`${silent.name} has not reported its data`);
+}

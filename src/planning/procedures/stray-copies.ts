@@ -1,0 +1,38 @@
+/** A switchover does not go to a node on which a unit runs without the disk of its group. That copy may have data of its own. */
+
+import { instant } from '../../core/base/time.ts';
+import { listUnitsToStop, type UnitOnDisk } from '../../core/cib/units-on-disks.ts';
+import { listCurrentFindings, listHostNodes } from '../../core/health/node-checks.ts';
+import { findNodeByName, type NodeName, nodeName } from '../../core/model/names.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { findService, type Service } from './copies.ts';
+import type { SwitchoverRequest } from './stage.ts';
+
+function listUnitsOnDisks({ cib, now }: ClusterStatus, { kind, copies }: Service): readonly UnitOnDisk[] {
+  // The switchover of a primary starts nothing.
+  if (kind !== 'single') return [];
+  return copies.flatMap(({ resource }) => listUnitsToStop(cib, resource, { now: instant(now) }));
+}
+
+/** The possible targets, whose last check can be an hour old. */
+export function listNodesToCheck(status: ClusterStatus, request: SwitchoverRequest): readonly NodeName[] {
+  const service = findService(status, request.resource);
+  if (service === undefined || listUnitsOnDisks(status, service).length === 0) return [];
+
+  const named = findNodeByName(status.nodes, request.node);
+  return listHostNodes(status)
+    .filter(node => request.node === undefined || node === named)
+    .filter(({ name, online, standby }) => online && !standby && name !== service.node)
+    .map(({ name }) => nodeName(name));
+}
+
+export function describeStrayCopy(status: ClusterStatus, service: Service, node: string): string | undefined {
+  const strays = listCurrentFindings(status).filter(finding => finding.isStray && finding.node.name === node);
+  const unit = listUnitsOnDisks(status, service).find(({ resource }) =>
+    strays.some(stray => stray.resource === resource),
+  );
+  if (unit === undefined) return undefined;
+
+  const { type } = unit.agent;
+  return `${type} runs on ${node} outside the cluster, and without the disk of ${service.id}; end it there with "systemctl stop ${type}", and "crm cluster health" checks again`;
+}

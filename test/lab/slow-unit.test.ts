@@ -1,0 +1,69 @@
+/** A unit needs 25 s to save at its stop, which is more than the cluster's own default. Only node2 has a long limit for it. */
+import assert from 'node:assert/strict';
+import { Cluster } from './cluster.ts';
+import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+
+const PROGRAM = `trap 'sleep 25; echo saved >/var/lib/saved; exit' TERM
+while :; do sleep 1; done
+`;
+
+const formatUnit = (settings: string): string => `[Service]\n${settings}\n`;
+const SAVER = 'ExecStart=sh /opt/saver\nKillMode=mixed';
+
+testOnHosts('a unit that stops slowly', 2, async (hosts, context) => {
+  const run = (command: string) => hosts.execute('node1', `{ ${command}\n} 2>&1`);
+  const cluster = new Cluster(hosts);
+  await hosts.allowSsh();
+  await cluster.start(buildPresentPackage(hosts));
+  await cluster.enableFencing();
+
+  await hosts.writeFile('/opt/saver', PROGRAM);
+  await hosts.writeFile('/etc/systemd/system/saver.service', formatUnit(SAVER));
+  await hosts.writeFile(
+    '/etc/systemd/system/slow@.service',
+    formatUnit('ExecStart=sleep infinity\nTimeoutStartSec=4min\nTimeoutStopSec=5min'),
+  );
+  await hosts.writeFile(
+    '/etc/systemd/system/endless.service',
+    formatUnit('ExecStart=sleep infinity\nTimeoutStopSec=infinity'),
+  );
+  await hosts.execute('node2', 'echo TimeoutStopSec=200 >>/etc/systemd/system/saver.service');
+  await hosts.executeOnAll('systemctl daemon-reload; touch /run/same-boot');
+
+  await context.test('gets the limit of the slowest host, and saves without a fencing', async () => {
+    await run('crm configure primitive saver systemd:saver meta target-role=Stopped');
+    assert.match(await run('crm configure show saver'), /op stop interval=0 timeout=210s/);
+
+    await run('crm configure location saver-home saver 100: node2 && crm --wait resource start saver');
+    await run('crm --wait resource stop saver');
+    assert.match(await hosts.execute('node2', 'cat /var/lib/saved /run/same-boot'), /saved/);
+    assert.doesNotMatch(await run('crm_mon -1'), /Failed/);
+  });
+
+  await context.test('gets 100 s and a note without a limit', async () => {
+    const output = await run('crm --wait configure primitive endless systemd:endless');
+    assert.match(output, /does not limit the stop of its unit, so the cluster allows it 100s/);
+  });
+
+  await context.test('gets its time from a recipe, too', async () => {
+    await run('crm script run application id=shop unit=slow@shop ip=10.77.0.100');
+    assert.match(await run('crm configure show shop-unit'), /start timeout=250s.*stop timeout=310s/s);
+  });
+
+  await context.test(
+    'is named by the risks and the health after a load, until their command has run',
+    async () => {
+      const finding = /gives loaded 300 s to stop, but its stop timeout is 20 s.*"(crm configure .*?)"/;
+      const statement = 'primitive loaded systemd:slow@loaded op monitor interval=10s';
+      assert.match(await run(`echo ${statement} | crm --wait configure load update -`), finding);
+
+      const [, command = ''] =
+        finding.exec(await run('crm cluster health || true')) ?? assert.fail('no finding');
+      assert.match(await run('crm_mon -s || true'), /WARN.*loaded/);
+
+      await run(command);
+      assert.doesNotMatch(await run('crm_mon -s || true'), /loaded/);
+      assert.doesNotMatch(await run('crm cluster health || true'), /stop timeout/);
+    },
+  );
+});
