@@ -308,11 +308,8 @@ test('an incident that another member opens again names that member', () => {
   assert.match(take(25_000)[0].CRM_alert_desc, /; then monitor of web on node1 failed; /);
 });
 
-const EARLY_HISTORY =
-  'a known fault: the node replaces its history 20 ms before the DC records its boot, which looks like a cleanup';
-
-for (const [offMs, skip] of [[300, EARLY_HISTORY], [2000, EARLY_HISTORY], [4000], [7000]])
-  test(`the recovery after a reset of ${offMs} ms is no planned work`, { skip }, () => {
+for (const offMs of [300, 2000, 4000, 7000])
+  test(`the recovery after a reset of ${offMs} ms is no planned work`, () => {
     const cluster = new WatchedCluster('mail');
     cluster.node('node3').powerOff();
     cluster.run(offMs);

@@ -12,7 +12,7 @@
  *    have quorum, too.
  *
  * `in_ccm`: the host is a member of the cluster layer. `crmd`: its `pacemakerd` runs, so it is a peer. `join`: it has joined the DC.
- * `expected`: `member` while it may run services.
+ * `expected`: `member` while it may run services. A node that has rebooted unnoticed resets its own `join` (`../node/history-writes.ts`).
  */
 
 import { instant } from '../../../base/time.ts';

@@ -6,11 +6,12 @@
 import { hasValue } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
+import { isSameBoot, readIncarnation } from '../../../cib/incarnations.ts';
 import { SAVED_HISTORY } from '../../../cib/remote-states.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
-import { child, childrenNamed, element, idOf, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, childrenNamed, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History, WritePurpose } from '../state.ts';
 import {
   acknowledgeOrder,
@@ -172,6 +173,8 @@ export function rewriteHistory(turn: Turn): void {
     return;
   }
 
+  withdrawJoinOfEarlierBoot(turn, nodeState);
+
   // A few resources are a smaller message. But unsaved results need one write, after which they are acknowledged.
   if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
     // The writes wait for 1 ms, so that they share a message.
@@ -181,6 +184,19 @@ export function rewriteHistory(turn: Turn): void {
   }
 
   writeCib(turn, { operation: 'replace', xpath: xpathOfLrm(id), input: newLrm }, purpose);
+}
+
+/**
+ * A host can reboot before the cluster layer misses it, so its `node_state` still says "member" until the DC records the new join.
+ * The empty history of a member would look like a cleanup, and the lost services like planned work. So the node becomes pending first.
+ */
+function withdrawJoinOfEarlierBoot(turn: Turn, nodeState: XmlElement): void {
+  const { node, host } = turn.env;
+  if (turn.holder !== undefined || attribute(nodeState, 'join') !== 'member') return;
+  if (isSameBoot(readIncarnation(turn.state.cib, node.name), host.incarnation)) return;
+
+  const input = element('status', {}, [element('node_state', { id: node.id, join: 'down' })]);
+  writeCib(turn, { operation: 'modify', section: 'status', input }, { kind: 'other' });
 }
 
 /** The resources whose histories differ from the recorded ones. `undefined` if the CIB has not one element for each. */
