@@ -5,17 +5,14 @@ import { quoteForShell } from '../system/ssh/host-command.ts';
 import { formatShellCall } from '../system/ssh/shell-files.ts';
 import {
   type Check,
+  getDiskPath,
   type NewService,
   normalizeFolder,
-  parseDiskTag,
   type ServiceResult,
   warnOf,
 } from './services.ts';
 
-function getPath({ parameters }: NewService): string {
-  const device = parameters.get('device') ?? '';
-  return parseDiskTag(device)?.link ?? device;
-}
+const getPath = ({ parameters }: NewService): string => getDiskPath(parameters.get('device') ?? '');
 
 /** If the cluster has mounted the disk, the further folders are its bind mounts, as of an NFS server. */
 function describeMounts(service: NewService, folders: readonly string[]): readonly ServiceResult[] {

@@ -2,7 +2,7 @@
 
 import { listValues } from '../observation/observe.ts';
 import { formatShellCall } from '../system/ssh/shell-files.ts';
-import { type Check, type NewService, parseDiskTag, type ServiceResult, warnOf } from './services.ts';
+import { type Check, getDiskPath, type NewService, type ServiceResult, warnOf } from './services.ts';
 
 const getDevice = ({ parameters }: NewService): string => parameters.get('device') ?? '';
 
@@ -30,6 +30,6 @@ export function checkSameDisks(all: readonly NewService[]): Check | undefined {
       return [warnOf(service.id, text)];
     });
   };
-  const paths = devices.map(device => parseDiskTag(device)?.link ?? device);
+  const paths = devices.map(getDiskPath);
   return { script: formatShellCall('node-check/scripts/device-numbers.sh', ...paths), read };
 }

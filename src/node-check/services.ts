@@ -73,6 +73,9 @@ export function parseDiskTag(device: string): { readonly text: string; readonly 
   return tag === undefined ? undefined : { text, link: `/dev/disk/by-${tag.toLowerCase()}/${value}` };
 }
 
+/** The path of a disk, also of one that is named by its label or UUID. */
+export const getDiskPath = (device: string): string => parseDiskTag(device)?.link ?? device;
+
 export const hasAgent = ({ agent }: Pick<Service, 'agent'>, types: RegExp): boolean =>
   agent.standard === 'ocf' && types.test(agent.type);
 

@@ -6,7 +6,7 @@ import { isInNetwork, parseAddresses } from '../observation/addresses.ts';
 import { listMounts, readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import { getAddress, isAddress } from './network.ts';
-import { hasAgent, normalizeFolder, parseDiskTag, type Service } from './services.ts';
+import { getDiskPath, hasAgent, normalizeFolder, type Service } from './services.ts';
 import { listUnits } from './units.ts';
 
 interface Trace {
@@ -57,7 +57,7 @@ async function servesFromLoopback(
 async function listDiskMounts(inquiry: Inquiry, service: Service): Promise<readonly Trace[]> {
   const { device = '', fstype = '' } = Object.fromEntries(service.parameters);
   if (!hasAgent(service, /^Filesystem$/) || !service.mayRunHere || !/^(?:ext\d|xfs)$/.test(fstype)) return [];
-  const folder = await inquiry.ask('mount_point', parseDiskTag(device)?.link ?? device);
+  const folder = await inquiry.ask('mount_point', getDiskPath(device));
   return folder === '' ? [] : [{ kind: 'mount', name: normalizeFolder(folder) }];
 }
 

@@ -28,7 +28,7 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   haproxy: { values: 'ip=10.77.0.132', check: 'curl -sf -m 5 http://10.77.0.132:81/ | grep -x $(hostname)' },
   database: {
     values: 'ip=10.77.0.133 storage=external',
-    check: 'ip address | grep 10.77.0.133/ && mariadb -e "SELECT 1"',
+    check: 'ip address | grep 10.77.0.133/ && mariadb -e "SELECT 1" && ss -Hltn | grep 0.0.0.0:3306',
   },
   libvirt: {
     values: 'config=/etc/pacemaker/vm1.xml',
@@ -42,6 +42,7 @@ useradd anna
 systemctl disable --now apache2 haproxy mariadb libvirt-guests
 systemctl start libvirtd
 virsh capabilities
+printf '[mysqld]\\nbind-address=0.0.0.0\\n' >>/etc/mysql/my.cnf
 hostname >/var/www/html/index.html
 cat >>/etc/haproxy/haproxy.cfg <<END
 frontend name
