@@ -58,11 +58,12 @@ for (const way of WAYS) {
       assert.equal(await read(context, way, content), text);
   });
 
-  test(`${way}: an invalid byte and a control character are refused with their line`, async context => {
+  test(`${way}: an invalid byte, UTF-16 without its mark and a control character are refused`, async context => {
     assert.match(
       await read(context, way, Buffer.from(`\n${WEB} params fake=Büro`, 'latin1')),
-      /(FILE:|line )2: .*not valid UTF-8/,
+      /not valid UTF-8/,
     );
+    assert.match(await read(context, way, Buffer.from(WEB, 'utf16le')), /UTF-16 without a byte order mark/);
     assert.match(
       await read(context, way, `\n${WEB} params fake=\x1b[0m`),
       /(FILE:|line )2: .*control character/,

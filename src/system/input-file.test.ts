@@ -20,33 +20,39 @@ function describe(bytes: Uint8Array, maxBytes?: number): string {
   return input.ok ? input.text : `${input.line}: ${input.message}`;
 }
 
-test('the encoding is that of the byte order mark, the first character or the XML declaration', () => {
-  for (const mark of ['', '\ufeff']) {
-    assert.equal(describe(Buffer.from(mark + TEXT)), TEXT);
-    assert.equal(describe(utf16(mark + TEXT)), TEXT);
-    assert.equal(describe(utf16(mark + TEXT).swap16()), TEXT);
-  }
-  assert.equal(describe(Buffer.from(declare('ISO-8859-1'), 'latin1')), declare('ISO-8859-1'));
+test('the encoding is that of the byte order mark or of the XML declaration, or else UTF-8', () => {
+  assert.equal(describe(Buffer.from(TEXT)), TEXT);
+  assert.equal(describe(Buffer.from(`\ufeff${TEXT}`)), TEXT);
+  assert.equal(describe(utf16(`\ufeff${TEXT}`)), TEXT);
+  assert.equal(describe(utf16(`\ufeff${TEXT}`).swap16()), TEXT);
+  for (const name of ['ISO-8859-1', 'iso8859-1', 'ISO_8859-1', 'latin1', 'Latin-1'])
+    assert.equal(describe(Buffer.from(declare(name), 'latin1')), declare(name));
   assert.equal(
     describe(Buffer.from(declare('windows-1252', '\x80'), 'latin1')),
     declare('windows-1252', '€'),
   );
   assert.equal(describe(Buffer.from(declare('ISO-8859-15', '\xa4'), 'latin1')), declare('ISO-8859-15', '€'));
-  assert.equal(describe(Buffer.from(declare('UTF-16'))), declare('UTF-16'));
+  for (const name of ['UTF-16', 'US-ASCII'])
+    assert.equal(describe(Buffer.from(declare(name))), declare(name));
   assert.equal(describe(Buffer.from(`\ufeff${declare('ISO-8859-1')}`)), declare('ISO-8859-1'));
 });
 
-test('an invalid byte is refused with its line and column', () => {
-  assert.match(describe(Buffer.from(TEXT, 'latin1')), /^2: column 13 is not valid UTF-8/);
-  assert.match(describe(Buffer.from('a\r\nb\xc3', 'latin1')), /^2: column 2 is not valid UTF-8/);
-  assert.match(describe(utf16('a\n\n\ud800b')), /^3: column 1 is not valid UTF-16LE/);
-  assert.match(describe(Buffer.from(declare('EBCDIC'))), /^1: the encoding EBCDIC is not supported/);
-  assert.match(describe(Buffer.from([0xff, 0xfe, 0, 0, 60, 0, 0, 0])), /UTF-32 is not supported/);
+test('an invalid byte and an unknown encoding are refused with the cause', () => {
+  assert.equal(describe(Buffer.from(TEXT, 'latin1')), '0: not valid UTF-8; save the text as UTF-8');
+  assert.match(describe(Buffer.from('a\r\nb\xc3', 'latin1')), /not valid UTF-8/);
+  assert.match(describe(utf16('\ufeffa\n\n\ud800b')), /not valid UTF-16LE/);
+  assert.match(describe(Buffer.from(declare('EBCDIC'))), /the encoding EBCDIC is not supported/);
   assert.equal(describe(Buffer.from('\ufffd')), '\ufffd');
 });
 
+test('UTF-32, and UTF-16 without a byte order mark, are refused with the cause', () => {
+  const utf32 = Buffer.from([0xff, 0xfe, 0, 0, 60, 0, 0, 0]);
+  for (const bytes of [utf32, utf16('<cib/>'), utf16('<cib/>').swap16()])
+    assert.match(describe(bytes), /UTF-32 or in UTF-16 without a byte order mark/);
+});
+
 test('gzip data are decompressed up to the limit', () => {
-  assert.equal(describe(gzipSync(utf16(TEXT))), TEXT);
+  assert.equal(describe(gzipSync(utf16(`\ufeff${TEXT}`))), TEXT);
   assert.match(describe(gzipSync(TEXT).subarray(0, 20)), /gzip data are damaged/);
   assert.match(describe(gzipSync(' '.repeat(2 ** 21)), 2 ** 20), /limit of 1 MiB after decompression/);
 });

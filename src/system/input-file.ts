@@ -1,5 +1,6 @@
 /** The reader of every CIB and configuration text that comes from a file, a pipe or a URL: limit, compression, encoding. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import {
   decodeBytes,
   findCompression,
@@ -168,7 +169,10 @@ function readSome(file: number, buffer: Uint8Array): number {
 /** Node.js replaces the bytes of an argument that are not UTF-8. Returns a message if this process has such an argument. */
 export function checkArgumentBytes(args: readonly string[]): string | undefined {
   const damaged = args.find(word => word.includes('\ufffd'));
-  if (damaged === undefined || decodeBytes(readBytes('/proc/self/cmdline') ?? new Uint8Array()).ok)
-    return undefined;
+  if (damaged === undefined) return undefined;
+
+  // The replacement character is also valid by itself: a CIB has it in the exit reason of an agent that has printed other bytes.
+  const commandLine = '/proc/self/cmdline';
+  if (existsSync(commandLine) && isUtf8(readFileSync(commandLine))) return undefined;
   return `argument ${args.indexOf(damaged) + 1} is not valid UTF-8`;
 }

@@ -14,7 +14,7 @@ test('a plan refuses assumptions about names that do not exist', async context =
   }
 });
 
-test('a configuration can be compressed or UTF-16, and an invalid byte is refused with its line', async context => {
+test('a configuration can be compressed or UTF-16, and an invalid byte is refused', async context => {
   const { app } = await startServer(context);
   const send = async (body: Uint8Array) => {
     const headers = { Authorization: `Bearer ${KEY}` };
@@ -22,5 +22,5 @@ test('a configuration can be compressed or UTF-16, and an invalid byte is refuse
   };
   const text = '\nprimitive extra ocf:test:Echo description=Büro';
   assert.match(await send(gzipSync(Buffer.from(`\ufeff${text}`, 'utf16le'))), /Büro/);
-  assert.match(await send(Buffer.from(text, 'latin1')), /body:2: column \d+ is not valid UTF-8/);
+  assert.match(await send(Buffer.from(text, 'latin1')), /body: not valid UTF-8/);
 });

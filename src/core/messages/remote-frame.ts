@@ -4,10 +4,6 @@
  */
 import { type Failure, failWith, isExpectedFailure } from '../base/failure.ts';
 
-/** Node.js and browsers have these classes; the types of `core` have neither. */
-declare const TextEncoder: new () => { encode(text: string): Uint8Array };
-declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
-
 const MAGIC = 0xbadadbbd;
 const VERSION = 1;
 const HEADER_SIZE = 40;

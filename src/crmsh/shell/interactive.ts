@@ -3,7 +3,7 @@
 import { createInterface, type Interface } from 'node:readline';
 import {
   findCompression,
-  findUnicodeEncoding,
+  findMarkedEncoding,
   formatInputProblem,
   INPUT_TOO_LARGE,
   MAX_INPUT_BYTES,
@@ -35,8 +35,12 @@ export async function runPipe(shell: Shell, input: AsyncIterable<Uint8Array>): P
     yield start;
     yield* { [Symbol.asyncIterator]: () => chunks };
   })();
-  if (findCompression(start) !== undefined || findUnicodeEncoding(start) !== undefined)
-    return runText(shell, 'standard input', await readInputStream(all));
+  // The reader of files unpacks and decodes all other input, or names the cause of its zero bytes.
+  const isPlainText =
+    findCompression(start) === undefined &&
+    findMarkedEncoding(start) === undefined &&
+    !start.subarray(0, 2).includes(0);
+  if (!isPlainText) return runText(shell, 'standard input', await readInputStream(all));
   try {
     return leaveLevels(shell, await runLines(shell, readPipeLines(all), { source: 'pipe' }));
   } catch (error) {
