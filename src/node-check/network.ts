@@ -2,13 +2,9 @@
 
 import { isIP, isIPv4 } from 'node:net';
 import { formatList } from '../core/base/text.ts';
-import {
-  type InterfaceAddress,
-  isInNetwork,
-  normalizeAddress,
-  parseAddresses,
-} from '../observation/addresses.ts';
+import { type InterfaceAddress, isInNetwork, parseAddresses } from '../observation/addresses.ts';
 import { listValues } from '../observation/observe.ts';
+import { normalizeAddress } from '../system/normalize-address.ts';
 import { readShellFile } from '../system/ssh/shell-files.ts';
 import {
   type Check,

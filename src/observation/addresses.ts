@@ -1,5 +1,5 @@
 /** IP addresses and their networks. */
-import { BlockList, isIPv6, SocketAddress } from 'node:net';
+import { BlockList, isIPv6 } from 'node:net';
 
 export interface InterfaceAddress {
   readonly device: string;
@@ -14,10 +14,6 @@ export const parseAddresses = (output: string): readonly InterfaceAddress[] =>
     address,
     prefixLength: Number(length),
   }));
-
-/** An IPv6 address has several spellings. */
-export const normalizeAddress = (address: string): string =>
-  isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 export function isInNetwork({ address, prefixLength }: InterfaceAddress, other: string): boolean {
   const family = isIPv6(address) ? 'ipv6' : 'ipv4';

@@ -4,32 +4,18 @@
 export const isIpv4 = (text: string): boolean =>
   /^(?:(?:0|[1-9]\d{0,2})\.){4}$/.test(`${text}.`) && text.split('.').every(part => Number(part) < 256);
 
-export function isIpv6(text: string): boolean {
-  const halves = text.replace(/(?<=:)[\d.]+$/, end => (isIpv4(end) ? '0:0' : end)).split('::');
-  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')));
-  const hasAllGroups = halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8;
-  return hasAllGroups && groups.every(group => /^[\da-f]{1,4}$/i.test(group));
-}
+/** The parser of URLs checks the address. The pattern keeps the text within its brackets. */
+export const isIpv6 = (text: string): boolean => /^[\da-f:.]+$/i.test(text) && URL.canParse(toUrl(text));
+
+const toUrl = (ipv6Address: string): string => `http://[${ipv6Address}]`;
 
 export const isAddress = (text: string): boolean => isIpv4(text) || isIpv6(text);
 
-/** The eight numbers of an IPv6 address. */
-function listGroups(address: string): readonly number[] {
-  const parseGroup = (group: string): readonly number[] => {
-    if (!isIpv4(group)) return [Number.parseInt(group, 16)];
-    const [first = 0, second = 0, third = 0, fourth = 0] = group.split('.').map(Number);
-    return [first * 256 + second, third * 256 + fourth];
-  };
-
-  const [head = [], tail = []] = address
-    .split('::')
-    .map(half => half.match(/[^:]+/g)?.flatMap(parseGroup) ?? []);
-  return [...head, ...new Array<number>(8 - head.length - tail.length).fill(0), ...tail];
-}
-
-/** An IPv6 address has many spellings. */
+/** An IPv6 address has many spellings, and a URL has one of them. */
 export const isSameAddress = (left: string, right: string): boolean =>
-  isIpv6(left) && isIpv6(right) ? listGroups(left).join() === listGroups(right).join() : left === right;
+  isIpv6(left) && isIpv6(right)
+    ? new URL(toUrl(left)).hostname === new URL(toUrl(right)).hostname
+    : left === right;
 
 /** An address, which can have a zone as in `fe80::1%eth0`, or a name. Digits and dots alone are no name. */
 export const isHost = (text: string): boolean =>

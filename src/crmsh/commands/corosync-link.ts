@@ -18,9 +18,9 @@ import {
 import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { normalizeAddress } from '../../observation/addresses.ts';
 import type { Facts } from '../../planning/procedures/setup/facts.ts';
 import { applyChange, revertChange } from '../../planning/procedures/setup/reconfigure.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnEach } from '../hosts/operations.ts';

@@ -7,7 +7,7 @@ import { readLinkPort } from '../../core/corosync/links.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { findSbdProblems, SBD_PROBES } from '../../node-check/node.ts';
-import { isLoopback, normalizeAddress } from '../../observation/addresses.ts';
+import { isLoopback } from '../../observation/addresses.ts';
 import {
   GLANCE,
   listValues,
@@ -18,6 +18,7 @@ import {
   probeText,
 } from '../../observation/observe.ts';
 import { selectProbes } from '../../observation/probes.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import type { Session } from '../session/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
 import { callScript, readScript } from './scripts/script-files.ts';

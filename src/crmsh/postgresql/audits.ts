@@ -1,5 +1,5 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
-import { isIP, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { listRunningDatabases, type RunningDatabase } from '../../client/standby-trial.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
@@ -10,6 +10,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { GLANCE } from '../../observation/observe.ts';
 import type { HostFacts, Starter } from '../../postgresql/setup-messages.ts';
 import { hostTime } from '../../system/clock.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import { readPairs } from '../databases/request.ts';
 import { BOOT_DANGER, describeDependents } from '../databases/request-checks.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
@@ -82,10 +83,6 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
       `the lower value of ${name} has no effect, because a start by the cluster keeps that of the data; to lower it, first restart the primary by hand in maintenance`,
   ),
 ];
-
-/** An IPv6 address has several spellings. PostgreSQL shows the shortest. */
-const normalizeAddress = (address: string): string =>
-  isIP(address) === 6 ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 /** The other hosts whose addresses have changed since the set-up. */
 function listShutOutPeers(copy: Audited, copies: readonly Audited[]): readonly string[] {

@@ -17,7 +17,7 @@ import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { isInNetwork, normalizeAddress } from '../../observation/addresses.ts';
+import { isInNetwork } from '../../observation/addresses.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
 import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import {
@@ -30,6 +30,7 @@ import {
 import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
 import type { Next, Situation } from '../../planning/procedures/setup/steps.ts';
 import { describeUnvoted, listUnvoted } from '../../planning/procedures/setup/units.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';

@@ -3,7 +3,8 @@
 import { isIPv6 } from 'node:net';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { MAX_LINKS } from '../../core/corosync/links.ts';
-import { type InterfaceAddress, isInNetwork, normalizeAddress } from '../../observation/addresses.ts';
+import { type InterfaceAddress, isInNetwork } from '../../observation/addresses.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import type { HostFacts } from './candidates.ts';
 
 /** The address of each host in one network, in the order of the hosts. */

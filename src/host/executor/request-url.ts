@@ -3,7 +3,7 @@
  * service, a proxy or a redirect, and only the status of the answer is used. HTTP and TLS are loaded by the first request that needs them.
  */
 import type { IncomingMessage } from 'node:http';
-import { connect, isIPv6, type Socket, SocketAddress } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { formatSeconds } from '../../core/base/duration-text.ts';
 import {
@@ -14,6 +14,7 @@ import {
   type UrlRequest,
 } from '../../core/model/url-check.ts';
 import { DeadlineTimer } from '../../system/deadline-timer.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 
 /** The executor needs its files for agents. */
 export const MAX_CONNECTIONS = 500;
@@ -84,7 +85,7 @@ async function awaitEnding(
 }
 
 function isOwnAddress(host: string, { listAddresses }: Surroundings): boolean {
-  const address = isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host;
+  const address = normalizeAddress(host);
   return address.startsWith('127.') || address === '::1' || listAddresses().includes(address);
 }
 

@@ -1,10 +1,11 @@
 /** The addresses and mounts of the host, and which of them the parameters of a resource name. No disk is accessed. */
 import { readFileSync } from 'node:fs';
-import { isIP, isIPv6, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { normalize } from 'node:path';
 import koffi from 'koffi';
 import type { Service } from '../../core/daemons/contract.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { normalizeAddress } from '../../system/normalize-address.ts';
 import { libc } from '../process/libc.ts';
 import { linuxNumbers } from '../process/linux-numbers.ts';
 
@@ -116,7 +117,7 @@ export function listNamedThings(parameters: Service['parameters']): ReadonlySet<
 function normalizeName(text: string): string {
   if (text.startsWith('/')) return normalize(text).replace(/(?<=.)\/$/, '');
   const address = /^([\da-f.:]+)(?:\/\d+)?$/i.exec(text)?.[1] ?? text;
-  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+  return normalizeAddress(address);
 }
 
 /** A mount is also named by its device: its parameter for the mount point can be a symbolic link. */
