@@ -5,8 +5,6 @@ import { encodeUtf8, escapePattern } from '../base/text.ts';
 /** A shorter value is hidden only as a whole word. */
 export const MIN_DISTINCT_LENGTH = 6;
 
-const BASE64_DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-
 const ECHO_ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',
@@ -42,13 +40,16 @@ function listUrlSpellings(value: string): readonly string[] {
  */
 function listBase64Spellings(value: string): readonly string[] {
   if (value.length < MIN_DISTINCT_LENGTH) return [];
-  const bits = encodeUtf8(value)
-    .map(byte => byte.toString(2).padStart(8, '0'))
-    .join('');
-  // A digit has six bits. The five zeros complete the last digit of a value that stands alone.
-  return [`${bits}00000`, bits, bits.slice(2), bits.slice(4)].map(part =>
-    (part.match(/.{6}/g) ?? []).map(digit => BASE64_DIGITS[Number.parseInt(digit, 2)]).join(''),
-  );
+  const bytes = Array.from(encodeUtf8(value), byte => String.fromCharCode(byte)).join('');
+  const alone = btoa(bytes).replace(/=+$/, '');
+
+  // A digit has six bits. The cuts remove each digit that has a bit of a neighbor.
+  const embedded = [0, 1, 2].map(offset => {
+    const firstDigit = Math.ceil((offset * 8) / 6);
+    const end = Math.floor(((offset + bytes.length) * 8) / 6);
+    return btoa(' '.repeat(offset) + bytes).slice(firstDigit, end);
+  });
+  return [alone, ...embedded];
 }
 
 /** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, encoded, and line by line. */
