@@ -54,7 +54,7 @@ export function requireInstallation(user: string, programs: readonly string[], r
   return account;
 }
 
-/** `failure` says what has not happened in time. */
+/** `failure` is the message after a timeout. */
 export async function waitUntil(isDone: () => boolean, failure: string): Promise<void> {
   const deadline = performance.now() + PATIENCE_MS;
   while (!isDone()) {

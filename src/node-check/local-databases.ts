@@ -70,7 +70,7 @@ export function checkLocalDatabases(all: readonly NewService[], units: Units): C
   return { script: formatShellCall('node-check/scripts/hidden-folders.sh', ...places), read };
 }
 
-/** The agent's default on Debian, whose packages are the ones that listen on the loopback. */
+/** The agent's default on Debian, whose packages listen only on the loopback. */
 const getOptionFile = ({ parameters }: NewService): string => parameters.get('config') ?? '/etc/mysql/my.cnf';
 
 function describeListener(service: NewService, [address = '']: readonly string[]): readonly ServiceResult[] {

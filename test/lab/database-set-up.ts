@@ -18,7 +18,7 @@ export async function createPair(hosts: Hosts): Promise<void> {
 
 export const findOther = (node: string): string => (node === 'node1' ? 'node2' : 'node1');
 
-/** Returns the output. `stateCommand` prints what must be the same afterwards, on each host. */
+/** Returns the output. The output of `stateCommand` must stay the same on each host. */
 export async function expectRefusal(
   hosts: Hosts,
   command: string,

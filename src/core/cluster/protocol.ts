@@ -12,7 +12,7 @@ export interface PeerProtocols {
   readonly protocolOf?: (node: NodeName) => number | undefined;
 }
 
-/** Whether a peer knows the messages that this release has added. The next release begins by deleting each call. */
+/** Whether a peer can read the messages that this release has added. The next release begins by deleting each call. */
 export const hasThisRelease = ({ protocolOf }: PeerProtocols, node: NodeName): boolean =>
   protocolOf === undefined || (protocolOf(node) ?? PROTOCOL.oldest) >= PROTOCOL.version;
 

@@ -13,7 +13,7 @@ const PEERS_PER_TICK = 4;
 
 const TIMEOUT = 'knet_ping_timeout';
 
-/** The timeout is the one that Corosync would derive. It is written down because pcs changes no link that has only an interval. */
+/** Corosync would derive the same timeout. It is written down because pcs changes no link that has only an interval. */
 function computePings(document: Section): ReadonlyMap<string, string> {
   const { nodeCount, tokenMs } = readCorosyncTimes(document);
   const ticks = Math.max(1, Math.ceil((nodeCount - 1) / PEERS_PER_TICK));

@@ -1,5 +1,5 @@
 /**
- * Tells the values that an operation has got from its agent's advice from those that a person has typed. The id of the operation
+ * Separates the values that an operation has got from its agent's advice from the typed values. The id of the operation
  * repeats each advised value, as in `shop-stop-advised-timeout-100s`. So any tool that changes the value also ends its mark.
  */
 

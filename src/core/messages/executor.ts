@@ -144,7 +144,7 @@ const RESULT = OUTCOME.extend({
   output: optional(ANY_TEXT),
   /** The line of `errorOutput` that stands in for a missing exit reason. */
   errorLine: optional(ANY_TEXT),
-  /** What the host has observed beside the result: see `model/known-agents.ts`. An unknown trait counts as none. */
+  /** The host's observations beside the result: see `model/known-agents.ts`. An unknown trait counts as none. */
   unitTrait: optional(ANY_TEXT as Shape<UnitTrait>),
 
   queuedAt: INSTANT,

@@ -1,4 +1,4 @@
-/** What the scripts for PostgreSQL, Redis and Galera all begin with: the cluster, its hosts, and the nodes that the command names. */
+/** The common input of the scripts for PostgreSQL, Redis and Galera: the cluster, its hosts, and the nodes that the command names. */
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';

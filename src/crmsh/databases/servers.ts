@@ -1,4 +1,4 @@
-/** The servers of Redis or MariaDB on the hosts, and what differs between the set-ups of the two. */
+/** The servers of Redis or MariaDB on the hosts, and the differences between their set-ups. */
 import { randomUUID } from 'node:crypto';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';

@@ -26,7 +26,7 @@ interface GaleraState {
 }
 
 export interface GaleraFacts extends ServerFacts {
-  /** The options of the server, by their names with underscores. Only those that the set-up judges. */
+  /** The server's options that the set-up checks, by their names with underscores. */
   readonly options: Options;
   readonly hasDatabase: boolean;
   readonly hasProvider: boolean;

@@ -1,4 +1,4 @@
-/** What the files of a Redis hold. No server is started for that: with the wrong settings, its stop would overwrite the dump. */
+/** Reads the content of a Redis from its files. No server is started for that: with the wrong settings, its stop would overwrite the dump. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Account } from '../../postgresql/account.ts';

@@ -1,4 +1,4 @@
-/** The operations that an agent advises in its metadata, and those that fit a unit. */
+/** The operations that an agent advises in its metadata, and the operations for a unit. */
 
 import type { Advice, AdvisedOperation } from '../../core/api/inventory.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';

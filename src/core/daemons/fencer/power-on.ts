@@ -108,7 +108,7 @@ const hasCall = ({ agentCalls }: FencerState, powerOn: PowerOn): boolean =>
 export const getPowerOnDeadline = (state: FencerState): Instant | undefined =>
   state.powerOns.find(powerOn => !hasCall(state, powerOn))?.startBy;
 
-/** Runs after each event: interrupts the agents that must not run now, and adds the calls for those that may. */
+/** Runs after each event: interrupts the agents that must not run now, and adds a call for each power-on that may run. */
 export function advancePowerOns(turn: Turn): void {
   for (const powerOn of turn.state.powerOns) {
     if (powerOn.startBy > turn.env.now || !mustWait(turn, powerOn)) continue;
