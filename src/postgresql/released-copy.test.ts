@@ -14,7 +14,7 @@ import { RunFolder } from './run-state.ts';
 
 const SAMPLES = [
   {
-    commit: '5eadc349',
+    version: '0.5.0',
     begin: 54665392,
     lsn: 54803848,
     stamps: ['91hsoa63', '6g60n71t'],
@@ -23,7 +23,7 @@ const SAMPLES = [
   },
   // The control file is still on the timeline before that of the mark.
   {
-    commit: '810fda9e',
+    version: '0.6.0',
     isFlushed: false,
     begin: 50430248,
     lsn: 50489168,
@@ -31,7 +31,7 @@ const SAMPLES = [
     kept: [],
   },
   {
-    commit: '653a6678',
+    version: '0.7.0',
     isFlushed: true,
     begin: 54665144,
     lsn: 54785240,
@@ -40,11 +40,13 @@ const SAMPLES = [
   },
 ];
 
-for (const { commit, begin, lsn, stamps, isFlushed, kept } of SAMPLES)
-  test(`${commit}: the record, the mark, the stamps and the kept folders open whole`, context => {
+for (const { version, begin, lsn, stamps, isFlushed, kept } of SAMPLES)
+  test(`${version}: the record, the mark, the stamps and the kept folders open whole`, context => {
     const db = createCopy(context);
     const { instance } = db.context;
-    cpSync(`${import.meta.dirname}/../../test/releases/${commit}/postgresql`, db.folder, { recursive: true });
+    cpSync(`${import.meta.dirname}/../../test/releases/${version}/postgresql`, db.folder, {
+      recursive: true,
+    });
     const system = '7642011472967116994';
     const properties = child(child(parseXml(db.read('cib.xml')).root, 'configuration'), 'crm_config');
     assert.deepEqual(readRecord(properties, 'postgresql-server'), {
@@ -70,7 +72,7 @@ for (const { commit, begin, lsn, stamps, isFlushed, kept } of SAMPLES)
   });
 
 test('the run state of a primary of 0.7.0 opens', () => {
-  const { state } = new RunFolder(`${import.meta.dirname}/../../test/releases/653a6678/postgresql/primary`);
+  const { state } = new RunFolder(`${import.meta.dirname}/../../test/releases/0.7.0/postgresql/primary`);
   assert.partialDeepStrictEqual(state, {
     expectsServer: true,
     generation: 3,

@@ -1,4 +1,4 @@
-/** Opens the files in `test/releases/`, which the demo of each released commit has written. They must never be edited. */
+/** Opens the files in `test/releases/`, which the demo of each release has written. They must never be edited. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { EventEmitter } from 'node:events';
@@ -28,19 +28,19 @@ import { History } from '../../src/web/history.ts';
 const SAMPLES = join(import.meta.dirname, '..', 'releases');
 const WITHOUT_PROBLEM = { reportProblem: assert.fail, reportUnreadable: assert.fail };
 
-const withSample = (commit: string, body: (node: string) => void | Promise<void>) => () =>
+const withSample = (version: string, body: (node: string) => void | Promise<void>) => () =>
   withTemporaryFolder(async folder => {
-    cpSync(join(SAMPLES, commit), folder, { recursive: true });
+    cpSync(join(SAMPLES, version), folder, { recursive: true });
     await body(join(folder, 'pannier'));
   });
 
 const readConfigurationSection = (xml: string) =>
   /<configuration>.*<\/configuration>/s.exec(xml)?.[0].replace(/>\s+</g, '><');
 
-for (const commit of readdirSync(SAMPLES)) {
+for (const version of readdirSync(SAMPLES)) {
   test(
-    `${commit}: the CIB opens whole`,
-    withSample(commit, node => {
+    `${version}: the CIB opens whole`,
+    withSample(version, node => {
       const text = readFileSync(join(node, 'cib/cib.xml'), 'utf8');
       const { cib, problems } = new CibFolder(pathsOf(node).cibFolder).load();
       assert.deepEqual(problems, []);
@@ -50,9 +50,9 @@ for (const commit of readdirSync(SAMPLES)) {
   );
 
   test(
-    `${commit}: an input of the scheduler opens`,
+    `${version}: an input of the scheduler opens`,
     { skip: spawnSync('bzip2', { input: '' }).status !== 0 && 'the program bzip2 is not installed' },
-    withSample(commit, node => {
+    withSample(version, node => {
       const input = readXmlFile(join(pathsOf(node).schedulerInputFolder, 'pe-input-2.bz2'));
       assert.ok(input.ok, input.message);
       assert.match(formatXml(input.root), /<node_state [^>]*uname="pannier"/);
@@ -60,8 +60,8 @@ for (const commit of readdirSync(SAMPLES)) {
   );
 
   test(
-    `${commit}: node.json and bus.json open, and a newer version is refused`,
-    withSample(commit, node => {
+    `${version}: node.json and bus.json open, and a newer version is refused`,
+    withSample(version, node => {
       assert.deepEqual(readNodeConfiguration(node).localBus?.node, { id: '1', name: 'pannier' });
       const { nodes } = readConfigurationFile(
         join(node, '../bus.json'),
@@ -75,8 +75,8 @@ for (const commit of readdirSync(SAMPLES)) {
   );
 
   test(
-    `${commit}: the records of the executor open`,
-    withSample(commit, node => {
+    `${version}: the records of the executor open`,
+    withSample(version, node => {
       const actions = new ActiveResourceStore({ path: join(node, 'run/begun'), ...WITHOUT_PROBLEM }).read();
       const files = ['res-Web-IP', 'slow'].map(name => readFileSync(join(node, 'run/begun', name), 'utf8'));
       assert.deepEqual(
@@ -94,8 +94,8 @@ for (const commit of readdirSync(SAMPLES)) {
 }
 
 test(
-  '97dc9e3: the saved attributes open, and are saved again with a version',
-  withSample('97dc9e3', node => {
+  '0.1.0: the saved attributes open, and are saved again with a version',
+  withSample('0.1.0', node => {
     const path = pathsOf(node).attributeFolder;
     const readFile = () => JSON.parse(readFileSync(join(path, 'attributes.json'), 'utf8'));
     const store = new AttributeStore({ path, ...WITHOUT_PROBLEM });
@@ -108,12 +108,12 @@ test(
 );
 
 const LINEAGES = [
-  { commit: '19510635', cluster: '64eda0eb46f802a0', term: 1798351309067, writes: 42, changedAt: 42 },
-  { commit: '046eacae', cluster: '449ef3e9e7de2aee', term: 1798474307394, writes: 54, changedAt: 53 },
-  { commit: 'c8cba41c', cluster: 'd43d485d08f4ff4b', term: 1798626157843, writes: 55, changedAt: 55 },
-  { commit: '5eadc349', cluster: 'b13de186555255cc', term: 1798726483909, writes: 39, changedAt: 38 },
+  { version: '0.2.0', cluster: '64eda0eb46f802a0', term: 1798351309067, writes: 42, changedAt: 42 },
+  { version: '0.3.0', cluster: '449ef3e9e7de2aee', term: 1798474307394, writes: 54, changedAt: 53 },
+  { version: '0.4.0', cluster: 'd43d485d08f4ff4b', term: 1798626157843, writes: 55, changedAt: 55 },
+  { version: '0.5.0', cluster: 'b13de186555255cc', term: 1798726483909, writes: 39, changedAt: 38 },
   {
-    commit: '810fda9e',
+    version: '0.6.0',
     cluster: '6f8514d8b606cb27',
     term: 1798980214590,
     writes: 49,
@@ -121,19 +121,27 @@ const LINEAGES = [
     savedAt: 48,
   },
   {
-    commit: '653a6678',
+    version: '0.7.0',
     cluster: '18ffce3f3986976f',
     term: 1799075281751,
     writes: 47,
     changedAt: 45,
     savedAt: 46,
   },
+  {
+    version: '0.8.0',
+    cluster: '087a5e8aa6ef317d',
+    term: 1799183839832,
+    writes: 61,
+    changedAt: 59,
+    savedAt: 60,
+  },
 ];
 
-for (const { commit, cluster, term, writes, changedAt, savedAt = changedAt } of LINEAGES) {
+for (const { version, cluster, term, writes, changedAt, savedAt = changedAt } of LINEAGES) {
   test(
-    `${commit}: the lineage, the saved status, the attributes and the events open whole`,
-    withSample(commit, node => {
+    `${version}: the lineage, the saved status, the attributes and the events open whole`,
+    withSample(version, node => {
       const paths = pathsOf(node);
       const { cib, lineage } = new CibFolder(paths.cibFolder).load();
       const mark = { term, writes: changedAt };
@@ -164,16 +172,17 @@ for (const { commit, cluster, term, writes, changedAt, savedAt = changedAt } of 
   );
 }
 
-for (const [commit, server, isMain] of [
-  ['046eacae', { pid: 28990, startTime: '1594073' }],
-  ['c8cba41c', { pid: 5964, startTime: '5214378', image: '7626752 140735486948576 494051328' }],
-  ['5eadc349', { pid: 8454, startTime: '2658981', image: '7626752 140731545736048 350965760' }, true],
-  ['810fda9e', { pid: 18886, startTime: '1686181', image: '7626752 140726851221520 991977472' }, true],
-  ['653a6678', { pid: 5444, startTime: '198928', image: '7626752 140733084058656 753586176' }, true],
+for (const [version, server, isMain] of [
+  ['0.3.0', { pid: 28990, startTime: '1594073' }],
+  ['0.4.0', { pid: 5964, startTime: '5214378', image: '7626752 140735486948576 494051328' }],
+  ['0.5.0', { pid: 8454, startTime: '2658981', image: '7626752 140731545736048 350965760' }, true],
+  ['0.6.0', { pid: 18886, startTime: '1686181', image: '7626752 140726851221520 991977472' }, true],
+  ['0.7.0', { pid: 5444, startTime: '198928', image: '7626752 140733084058656 753586176' }, true],
+  ['0.8.0', { pid: 4805, startTime: '72408', image: '7626752 140732704732960 575860736' }, true],
 ])
   test(
-    `${commit}: the processes of a service open`,
-    withSample(commit, node => {
+    `${version}: the processes of a service open`,
+    withSample(version, node => {
       const records = new ServiceRecords(pathsOf(node).agentStateFolder, assert.fail);
       assert.deepEqual(records.get('res-Web'), {
         processes: [server],
@@ -187,8 +196,8 @@ for (const [commit, server, isMain] of [
   );
 
 test(
-  '046eacae: the logouts and the saved CIBs of pacemaker-web open',
-  withSample('046eacae', async node => {
+  '0.3.0: the logouts and the saved CIBs of pacemaker-web open',
+  withSample('0.3.0', async node => {
     const { webFolder } = pathsOf(node);
     assert.deepEqual(openEndedSessions(join(webFolder, 'ended-sessions.json')).initial, [
       { id: 'MMIjUUNTlUzr', endsAt: 1798517546 },
@@ -217,8 +226,8 @@ async function continueJournal(node: string, line: string) {
 const ENTRIES = ['cib-bootstrap-options changed', 'slow added'];
 
 test(
-  '97dc9e3: the journal opens, and stays unchanged',
-  withSample('97dc9e3', async node => {
+  '0.1.0: the journal opens, and stays unchanged',
+  withSample('0.1.0', async node => {
     const { texts, messages, before, after } = await continueJournal(node, '');
     assert.deepEqual({ texts, messages }, { texts: ENTRIES, messages: [] });
     assert.equal(after, before);
@@ -227,7 +236,7 @@ test(
 
 test(
   'a damaged line of the journal is reported',
-  withSample('97dc9e3', async node => {
+  withSample('0.1.0', async node => {
     const { texts, messages } = await continueJournal(node, '{"id":');
     assert.deepEqual(texts, ENTRIES);
     assert.match(messages.join(), /Skipped 1 damaged lines of .*journal.jsonl; the first is line 3/);
@@ -236,7 +245,7 @@ test(
 
 test(
   'the journal of a newer release is refused, and stays unchanged',
-  withSample('97dc9e3', async node => {
+  withSample('0.1.0', async node => {
     const { texts, messages, before, after } = await continueJournal(node, '{"version":99,"id":3}\n');
     assert.deepEqual({ texts, after }, { texts: [], after: before });
     assert.match(messages.join(), /version 99 of the format "journal" is from a newer release/);

@@ -17,7 +17,7 @@ import { readProgress, writeProgress } from '../../src/planning/procedures/roll-
 import { ProcedureSite } from '../support/hosts/procedure-site.ts';
 
 const read = (name: string): string =>
-  readFileSync(`${import.meta.dirname}/../releases/046eacae/${name}`, 'utf8');
+  readFileSync(`${import.meta.dirname}/../releases/0.3.0/${name}`, 'utf8');
 
 test('a backup of 0.3.0 opens whole', () => {
   const backup = parseBackup(read('cluster.backup'));

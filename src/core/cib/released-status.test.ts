@@ -6,7 +6,7 @@ import { parseXml } from '../xml/parse.ts';
 import { readHealingNotes } from './healing-notes.ts';
 
 test('the note of an attempt of 0.7.0 opens with the node that its address leaves', () => {
-  const text = readFileSync(`${import.meta.dirname}/../../../test/releases/653a6678/attempts.xml`, 'utf8');
+  const text = readFileSync(`${import.meta.dirname}/../../../test/releases/0.7.0/attempts.xml`, 'utf8');
   const [retry] = readHealingNotes(parseXml(text).root).retries;
 
   assert.deepEqual([retry.id, retry.state, retry.attempts], ['shop', 'trying', 1]);

@@ -14,7 +14,7 @@ const readSample = path =>
   parseXml(readFileSync(`${import.meta.dirname}/../../../test/releases/${path}`, 'utf8')).root;
 
 /** A CIB of 0.5.0: `route` has had two nodes fenced, and `shop` and `mail` are in their second attempt. Only `mail` has its own setting. */
-const CIB = readSample('5eadc349/attempts.xml');
+const CIB = readSample('0.5.0/attempts.xml');
 const WRITTEN_AT = Date.UTC(2026, 11, 31, 14, 10, 36);
 
 const listStarts = ({ plan }) =>
@@ -47,7 +47,7 @@ test('after the attempts of 0.5.0 have failed, only the resource with its own se
 });
 
 test('the attempts of 0.6.0 continue for a declared unit and a web server, but not for the trait of "Restart="', () => {
-  const { notes } = heal({ cib: readSample('810fda9e/units.xml'), now: Date.UTC(2027, 0, 3, 12, 48, 30) });
+  const { notes } = heal({ cib: readSample('0.6.0/units.xml'), now: Date.UTC(2027, 0, 3, 12, 48, 30) });
   assert.deepEqual(
     notes.retries.map(retry => `${retry.id} ${getHoldKind(retry) ?? retry.state} ${retry.attempts}`),
     ['wiki no-setting 2', 'shop probing 3', 'web probing 3'],

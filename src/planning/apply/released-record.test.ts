@@ -6,8 +6,7 @@ import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { mergeFile } from './merge-file.ts';
 
-const read = name =>
-  readFileSync(new URL(`../../../test/releases/c8cba41c/${name}`, import.meta.url), 'utf8');
+const read = name => readFileSync(new URL(`../../../test/releases/0.4.0/${name}`, import.meta.url), 'utf8');
 const [cib, text] = [parseXml(read('pannier/cib/cib.xml')).root, read('applied.crm')];
 
 test('the file that 0.4.0 has applied changes nothing, not even the record', () => {
