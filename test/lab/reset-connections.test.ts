@@ -91,10 +91,7 @@ testWithRemotes(
       const log = `${hosts.sharedFolder}/gate.log`;
       const addGate = `crm --wait script run gate resource=site close='echo close >>${log}' open='echo open >>${log}' 2>&1`;
       await hosts.execute('node1', addGate);
-      await hosts.execute(
-        'node1',
-        'crm --wait resource param gate delete close && crm --wait resource stop gate && crm configure delete gate',
-      );
+      await hosts.execute('node1', 'crm --wait resource stop gate && crm configure delete gate');
       assert.equal(readFileSync(log, 'utf8'), 'open\n');
       assert.equal(await cluster.findNodeOf('four'), 'node2');
 

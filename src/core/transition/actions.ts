@@ -2,11 +2,32 @@
 import type { Place } from '../cib/note-fields.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
 import { isMigration } from '../operation-history/operation-record.ts';
-import type { GraphAction } from './graph.ts';
+import type { GraphAction, TransitionGraph } from './graph.ts';
 
 /** An attribute of the action, such as `CRM_meta_timeout`. */
 export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>
   attributes.find(pair => pair[0] === name)?.[1];
+
+/** Adds the attributes that `select` returns for each action. A graph without any such attribute keeps its identity. */
+export function addActionAttributes(
+  graph: TransitionGraph,
+  select: (action: GraphAction) => GraphAction['attributes'],
+): TransitionGraph {
+  const synapses = graph.synapses.map(synapse => {
+    const additions = synapse.actions.map(select);
+    if (additions.every(({ length }) => length === 0)) return synapse;
+
+    const actions = synapse.actions.map((action, i) => ({
+      ...action,
+      attributes: [...action.attributes, ...(additions[i] ?? [])],
+    }));
+    return { ...synapse, actions };
+  });
+  return synapses.every((synapse, i) => synapse === graph.synapses[i]) ? graph : { ...graph, synapses };
+}
+
+/** These end the service of a resource on its node. */
+export const ENDING_OPERATIONS: readonly string[] = ['stop', 'demote', 'migrate_to'];
 
 export const isProbe = (action: GraphAction): boolean =>
   action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;

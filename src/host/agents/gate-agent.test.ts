@@ -159,9 +159,23 @@ describe('the agent gate', { concurrency: true, skip: needsLinux }, () => {
     assert.equal(site.readWarning('n1'), undefined);
   });
 
+  test('repeats a failed open after a stop alone, and starts no timer after a good one', async context => {
+    const site = createSite(context);
+    const alone = { ...SHORT_LEASE, CRM_meta_stops_alone: 'true' };
+    await site.run('n1', 'start');
+    await site.run('n1', 'stop', alone);
+    assert.ok(!site.hasTimer('n1'));
+
+    await site.run('n2', 'start', { open: 'false' });
+    await site.run('n2', 'stop', alone);
+    await until(() => !site.hasTimer('n2'));
+    assert.deepEqual(site.readCalls(), ['open n1', 'open n2']);
+  });
+
   for (const [situation, atStart, atStop] of [
     ['its open has failed', { open: 'echo "misquoted' }, { open: 'echo "misquoted' }],
     ['only an earlier text of open has succeeded', {}, { open: 'false' }],
+    ['it stops alone', {}, { CRM_meta_stops_alone: 'true' }],
     ['close is empty', {}, { close: '' }],
     ['its lease is no time', {}, { lease: 'soon' }],
   ])

@@ -33,10 +33,6 @@ export const GATE: Recipe = {
       text: 'Both commands run as root, and must work on each node. The command open must also succeed if nothing is closed.',
       reason: 'A trial of them would pause the service.',
     },
-    {
-      text: 'Before you stop or delete the gate alone, run "crm --wait resource param ID delete close", with its id.',
-      reason: 'Its agent takes each stop for the begin of a move, and pauses the service for the lease.',
-    },
   ],
   parameters: {
     resource: required(

@@ -53,10 +53,7 @@ test('a wrong value and a value that another one needs are mistakes of their fie
   });
 });
 
-test('the conditions name the gate, and those about a disk need a disk', () => {
-  const gate = readForm({ kind: 'gate', isAlternative: false, typed: { id: 'pool' } });
-  assert.match(gate.conditions.join('\n'), /"crm --wait resource param pool delete close"/);
-
+test('the conditions about a disk need a disk', () => {
   assert.doesNotMatch(readApplication(SHOP).conditions.join('\n'), /Two mounts/);
   assert.match(readApplication({ ...SHOP, device: '/dev/drbd0' }).conditions.join('\n'), /Two mounts/);
 });

@@ -26,7 +26,7 @@ export interface ServiceForm {
   readonly values: Values & { readonly id: string };
   /** By field: a sentence about a wrong or missing value. */
   readonly mistakes: ReadonlyMap<string, string>;
-  /** The conditions that matter with these values. Their commands have the values inserted. */
+  /** The conditions that matter with these values. */
   readonly conditions: readonly string[];
 }
 
@@ -98,7 +98,5 @@ function listConditions(
     values.has(key) ? [] : [condition],
   );
   const relevant = conditions.filter(condition => !idle.some(other => other === condition));
-  const insertValues = (command: string): string =>
-    command.replace(/\b[A-Z]+\b/g, word => values.get(word.toLowerCase()) ?? word);
-  return listInherent(relevant).map(text => text.replace(/"[^"]*"/g, insertValues));
+  return listInherent(relevant);
 }

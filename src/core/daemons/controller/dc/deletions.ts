@@ -14,6 +14,7 @@ import {
 } from '../../../cib/deletion-request.ts';
 import { requireConfiguration } from '../../../cib/patchset/apply.ts';
 import { createPatchset } from '../../../cib/patchset/create.ts';
+import { ENDING_OPERATIONS } from '../../../transition/actions.ts';
 import type { GraphAction, TransitionGraph } from '../../../transition/graph.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { getCib, getDcState, log, type Turn, updateDcState, writeCib } from '../turn.ts';
@@ -22,8 +23,6 @@ import { getCib, getDcState, log, type Turn, updateDcState, writeCib } from '../
 const CLIENT_TIMEOUT = seconds(30);
 /** After a refused write, the next scheduler run repeats it. */
 const RETRY_DELAY = seconds(10);
-
-const ENDING_OPERATIONS = ['stop', 'demote', 'migrate_to'];
 
 function listOwners(
   cib: XmlElement,

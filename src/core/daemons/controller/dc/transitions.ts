@@ -54,6 +54,7 @@ import { listFencingRetries, retryDueFencings } from './fencing-retries.ts';
 import { takeHealingStep } from './healing.ts';
 import { adoptActionsOfAbsentNodes, continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
+import { markLoneGateStops } from './lone-gates.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
@@ -361,7 +362,7 @@ export function startTransition(
   }
 
   // A previous transition has only long actions left, which the new one carries on (invariant 3).
-  const numbered = { ...graph, id: transition };
+  const numbered = { ...markLoneGateStops(graph), id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
   const { activeTransition, started } =
