@@ -1,6 +1,8 @@
 /** What a person wants to know about a service: its state, its addresses, its checks, and the nodes that are ready for it. */
 
+import { memoize } from '../core/base/memoize.ts';
 import { compareText } from '../core/base/text.ts';
+import { isCompanion } from '../core/cib/service-parts.ts';
 import type { Routing } from '../core/events/failed-checks.ts';
 import { isAddress, readServiceAddress } from '../core/health/addresses.ts';
 import { listLeaves } from '../core/health/copies.ts';
@@ -82,8 +84,10 @@ const STATE_ORDER: readonly ServiceState['state'][] = [
   'running',
 ];
 
+const judgeAllServices = memoize((status: ClusterStatus) => judgeServices(status));
+
 function judgeState(status: ClusterStatus, tops: readonly ResourceStatus[]) {
-  const all = judgeServices(status);
+  const all = judgeAllServices(status);
   const [main, ...addresses] = tops.flatMap(({ id }) => all.get(id) ?? []);
   // The stop of a service stops its address, too. A service continues without an address that is switched off.
   const counted = main?.state === 'off' ? [] : addresses.filter(({ state }) => state !== 'off');
@@ -148,7 +152,7 @@ function listChecks(status: ClusterStatus, leaves: readonly ResourceStatus[]): r
 
 /**
  * The primitives whose absence is downtime of the service. Empty if the record of events cannot tell: it has no absences of a fence
- * device, and has those of a unique clone, or of a bundle without a primitive, only for each instance.
+ * device, and has those of a unique clone, or of a bundle without a primitive, only for each instance. No client waits for a companion.
  */
 export function listDowntimeParts(status: ClusterStatus, id: string): readonly string[] {
   const tops = findWholeService(status, id);
@@ -156,7 +160,7 @@ export function listDowntimeParts(status: ClusterStatus, id: string): readonly s
     top => top.bundle?.replicas.flatMap(({ child }) => child ?? []) ?? listLeaves(top),
   );
   const hasInstances = tops.some(({ kind, flags }) => kind === 'clone' && flags.unique);
-  if (hasInstances || leaves.some(({ flags }) => flags.fenceDevice)) return [];
+  if (hasInstances || isCompanion(status.cib, id) || leaves.some(({ flags }) => flags.fenceDevice)) return [];
 
   // A member that is switched off would keep the service down for ever.
   const needed = listSupplies(status).flatMap(supply => (tops.includes(supply.top) ? supply.needed : []));

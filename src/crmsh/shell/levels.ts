@@ -79,6 +79,11 @@ export const LEVELS: Readonly<Record<string, LevelEntry>> = {
     aliases: [],
     load: async () => (await import('../commands/script.ts')).SCRIPT_LEVEL,
   },
+  service: {
+    summary: 'services, each with its addresses, watches and gates',
+    aliases: [],
+    load: async () => (await import('../commands/service.ts')).SERVICE_LEVEL,
+  },
   site: {
     summary: 'tickets, which decide at which site of a geo cluster resources run',
     aliases: [],

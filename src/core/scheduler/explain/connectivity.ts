@@ -1,5 +1,6 @@
 /** Resources whose agent tests a connection, and reports the result in a node attribute that location rules read. */
 import { memoize } from '../../base/memoize.ts';
+import { isConnectionAgent, nameConnectionAttribute } from '../../model/connection-agents.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../status/cluster-status.ts';
 import { readParameters } from '../../status/configuration/attribute-sets.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -16,8 +17,7 @@ export interface ConnectionTest {
   readonly fullValue: string;
 }
 
-export const isConnectionTest = ({ agent }: ResourceStatus): boolean =>
-  /^(?:pingd?|ethmonitor|carrier)$/.test(agent?.type ?? '');
+export const isConnectionTest = ({ agent }: ResourceStatus): boolean => isConnectionAgent(agent?.type);
 
 const listTestingResources = memoize((cluster: Cluster): readonly Resource[] =>
   cluster.resources.flatMap(getPrimitives).filter(({ status }) => isConnectionTest(status)),
@@ -33,11 +33,12 @@ export function readConnectionTest(
   { agent }: ResourceStatus,
   parameters: ReadonlyMap<string, string>,
 ): Omit<ConnectionTest, 'resource'> {
-  if (agent?.type === 'carrier') return { attribute: parameters.get('name') || 'carrier', fullValue: '1' };
+  const attribute = nameConnectionAttribute(agent?.type, parameters);
+  if (agent?.type === 'carrier') return { attribute, fullValue: '1' };
   const isLink = agent?.type === 'ethmonitor';
   const targets = isLink ? 1 : (parameters.get('host_list') ?? '').trim().split(/\s+/).length;
   return {
-    attribute: parameters.get('name') || (isLink ? `ethmonitor-${parameters.get('interface')}` : 'pingd'),
+    attribute,
     fullValue: String(targets * (Number.parseInt(parameters.get('multiplier') ?? '', 10) || 1)),
   };
 }
