@@ -14,7 +14,10 @@ const ALERTS = [
       ['`kind`', '`incident`, `node`, `fencing`, `resource` or `attribute`'],
       ['`node`', 'the node of the event; for an incident, the node that runs the agent'],
       ['`desc`', 'a summary in one line'],
-      ['`incident`, `incident_state`', 'an id that all alerts of an incident share; `open` or `resolved`'],
+      [
+        '`incident`, `incident_state`',
+        'an id that all alerts of an incident share; `open`, `resolved` or `reminder`',
+      ],
       [
         '`story`',
         'the story of the incident and the advice for its problems, without the output of agents, in at most 100 lines and 20,000 characters',
@@ -26,6 +29,7 @@ const ALERTS = [
     ],
   ),
   '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident hits a further service or node, a service becomes unstable, or a fencing fails. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum. A service that has failed must also have run for a minute.',
+  'A `reminder` comes once, when a node or a ticket has been in standby for a day, or the cluster, a node or a resource in maintenance. It opens no incident, so its id is new, and no `resolved` follows.',
   'The DC runs the agent. If the network splits, each partition reports its own view. If the DC dies at that moment, the alert can be lost or repeated. After a power cut of all hosts, it comes when the cluster is back. A lost gateway during requested work gives no alert, unless an operation fails.',
   'The sample for a webhook posts JSON with the fields `text`, `cluster`, `kind`, `incident`, `state` and `story`.',
 ];

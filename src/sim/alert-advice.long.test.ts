@@ -103,3 +103,21 @@ test('in a shared alert, each advice names the subjects of its problem', () => {
   const [{ next }] = wait(60_000);
   assert.match(next, /^n1: .*corosync-qdevice on n1.*\n +n3: .*corosync-qdevice on n3/);
 });
+
+test('a mail has no advice that has ended in the moment before it', () => {
+  const crash = () => {
+    const started = startCluster();
+    started.cluster.kill('shop');
+    return started;
+  };
+  const undisturbed = crash();
+  let resolvedAfterMs = 0;
+  do resolvedAfterMs += 50;
+  while (!listStates(undisturbed.wait(50)).includes('resolved'));
+
+  const { cluster, wait } = crash();
+  assert.match(wait(resolvedAfterMs - 600)[0].next, /crm resource cleanup shop/);
+  cluster.change('cleanup shop');
+  const [{ state, next }] = wait(30_000);
+  assert.deepEqual({ state, next }, { state: 'resolved', next: '' });
+});

@@ -68,7 +68,11 @@ export const escapePattern = (text: string): string => text.replace(/[.*+?^${}()
 const MAX_LISTED = 8;
 
 /** `a, b, c`, or the first names and `and 5 more`. */
-export function formatList(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_LISTED).join(', ');
-  return names.length > MAX_LISTED ? `${shown} and ${names.length - MAX_LISTED} more` : shown;
+export function formatList(names: readonly string[], limit = MAX_LISTED): string {
+  const shown = names.slice(0, limit).join(', ');
+  return names.length > limit ? `${shown} and ${names.length - limit} more` : shown;
 }
+
+/** The first texts, and `and 5 more` in the place of the others. */
+export const listFirst = (texts: readonly string[], limit: number): readonly string[] =>
+  texts.length > limit ? [...texts.slice(0, limit), `and ${texts.length - limit} more`] : texts;

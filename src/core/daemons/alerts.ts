@@ -39,7 +39,7 @@ export type AlertEvent =
       readonly node: NodeName;
       /** The same in both alerts of an incident. */
       readonly id: string;
-      readonly state: 'open' | 'resolved';
+      readonly state: 'open' | 'resolved' | 'reminder';
       readonly summary: string;
       readonly story: string;
     }

@@ -24,6 +24,7 @@ export const EVENT_DESCRIPTIONS: Readonly<Record<Fact['kind'], string>> = {
     '[Self-healing](../operating/self-healing.md) has found a service down, has started it, or has given it up.',
   weakness: 'A [weakness](#weaknesses) has begun or ended.',
   alert: 'The DC has sent the [alert](#alerts) for an incident.',
+  'requested-state': 'A standby or a maintenance has begun, has got its [reminder](#alerts), or has ended.',
   pause: 'The `pacemakerd` of a node has stood still.',
   'self-fencing': 'A node is about to fence itself.',
   clock: 'The clock of a host was set.',

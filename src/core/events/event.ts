@@ -191,6 +191,8 @@ const FACT = variants('kind', {
   }),
   /** The author has run the alert agents. `incident` is the id of an event of the incident. */
   alert: open({ incident: TEXT, state: oneOf('open', 'resolved') }),
+  /** See `reminders.ts`. */
+  'requested-state': open({ state: TEXT, step: oneOf('begun', 'reminded', 'ended') }),
   /** The `pacemakerd` of the node did not run for so long, until the time of the event. */
   pause: open({ node: TEXT, durationMs: number() }),
   /** The node is about to end its own host, so it cannot record the result. */

@@ -68,6 +68,7 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
     case 'healing':
       return [describeHealing(event)];
     case 'alert':
+    case 'requested-state':
     case 'input':
       return [];
     default:

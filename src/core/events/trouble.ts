@@ -2,7 +2,7 @@
 
 import { formatElapsed } from '../base/duration-text.ts';
 import { memoize } from '../base/memoize.ts';
-import { formatList } from '../base/text.ts';
+import { formatList, listFirst } from '../base/text.ts';
 import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
 import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
@@ -29,7 +29,7 @@ function isIntended(event: ClusterEvent): boolean {
 }
 
 /** A join or a refresh only reveals a second copy: nobody has asked for the restart that follows. */
-function describeSecondCopy(events: readonly ClusterEvent[]): string | undefined {
+export function describeSecondCopy(events: readonly ClusterEvent[]): string | undefined {
   // A live migration that a request cuts short is active on two nodes, too, but no probe finds that.
   if (!events.some(event => event.kind === 'result' && event.outcome === 'active')) return undefined;
   const decisions = events.flatMap(event => (event.kind === 'decision' ? event.decisions : []));
@@ -132,7 +132,7 @@ export const isResolved = (
   !isStillTroubled(incident, events);
 
 /** After a split, the record has both views. The side with the quorum decides which node was lost; if both have it, the fencing does. */
-function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefined {
+export function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefined {
   const first = events.find(isFault);
   if (first?.kind !== 'lost') return first;
   const loser = events.filter(isNodeLoss).find(({ kind }) => kind === 'fencing')?.node;
@@ -154,16 +154,9 @@ export function describeCause({ events, unseenEnds }: RecordedIncident): string 
 
 const MAX_NAMED_WEAKNESSES = 3;
 
-function describeWeaknesses(texts: readonly string[]): string {
-  const further = texts.length - MAX_NAMED_WEAKNESSES;
-  return [...texts.slice(0, MAX_NAMED_WEAKNESSES), ...(further > 0 ? [`and ${further} more`] : [])].join(
-    '; ',
-  );
-}
-
 function describeFirstCause(events: readonly ClusterEvent[]): string {
   const weaknesses = events.flatMap(event => (event.kind === 'weakness' && !event.isOver ? event.text : []));
-  if (weaknesses.length > 0) return describeWeaknesses(weaknesses);
+  if (weaknesses.length > 0) return listFirst(weaknesses, MAX_NAMED_WEAKNESSES).join('; ');
 
   const secondCopy = describeSecondCopy(events);
   if (secondCopy !== undefined && !events.some(isFault)) return secondCopy;
@@ -306,7 +299,7 @@ export function isStopUnproven(
 }
 
 /** `web is down; db was away for 4.2 s`. Empty if no service was interrupted. */
-export function describeCost(incident: RecordedIncident): string {
+export function describeCost(incident: RecordedIncident, maxNames?: number): string {
   const interruptions = listInterruptions(incident);
   const down = interruptions.filter(({ to }) => to === undefined);
   // The earlier part of an outage that continues is no downtime yet.
@@ -316,7 +309,7 @@ export function describeCost(incident: RecordedIncident): string {
   const [longest, ...shorter] = ended.toSorted((left, right) => right.durationMs - left.durationMs);
   const name = (absences: readonly { readonly resource: string }[], singular: string, plural: string) => {
     const names = [...new Set(absences.map(({ resource }) => resource))];
-    return `${formatList(names)} ${names.length === 1 ? singular : plural}`;
+    return `${formatList(names, maxNames)} ${names.length === 1 ? singular : plural}`;
   };
   const unstable = incident.unstable.flatMap(resource =>
     down.some(absence => absence.resource === resource) ? [] : { resource },

@@ -2,6 +2,7 @@
 
 import type { Instant } from '../base/time.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
+import type { RequestedState } from './reminders.ts';
 
 export interface Weakness {
   /** Its kind and its place, as words. A release may change the sentence. */
@@ -30,6 +31,8 @@ export interface AssessmentRequest {
   /** The weaknesses that have begun and not ended. */
   readonly open: readonly Pick<Weakness, 'id' | 'subjects'>[];
   readonly lostNodes: readonly string[];
+  /** The nodes whose return an incident waits for. */
+  readonly awaitedNodes: readonly string[];
   /** The nodes whose last fencing has failed. */
   readonly unfencedNodes: readonly string[];
   /** The nodes that could not be switched on after their last fencing. */
@@ -52,6 +55,8 @@ export interface Assessment {
     readonly isIntermittent: boolean;
   }[];
   readonly remedies: readonly Remedy[];
+  /** Absent if the assessment has failed. */
+  readonly requestedStates?: readonly RequestedState[];
   /** By the clock of the host. Then the answer can differ for the same CIB. */
   readonly validUntil: Instant | undefined;
 }

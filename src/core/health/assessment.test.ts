@@ -143,7 +143,7 @@ test('an offline node resolves no problem of any kind', () => {
   for (const word of [...kinds, ...released].filter(kind => kind !== 'messages-stalled')) {
     const weakness = { id: `${word} node2`, subjects: ['node2'] };
     assert.equal(answer(REPAIRED, weakness), 'absent', word);
-    assert.equal(answer(offline, weakness), 'unknown', word);
+    assert.equal(answer(offline, weakness), word === 'node-offline' ? 'present' : 'unknown', word);
   }
 });
 

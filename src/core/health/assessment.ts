@@ -10,10 +10,11 @@ import type { AlertRule } from './problem-row.ts';
 import { PROBLEM_TABLE, type ProblemKind } from './problem-table.ts';
 import { type Finding, type Problem, runFinders } from './problems.ts';
 import { formatAlertAdvice, isLeftToFault, listRemedies } from './remedies.ts';
+import { listRequestedStates } from './requested-states.ts';
 import { listRows } from './rows.ts';
 import { addServiceStates } from './service-rows.ts';
 import { judgeServices } from './service-states.ts';
-import { listAbsentNodes } from './unknown-subjects.ts';
+import { isPresent, listAbsentNodes } from './unknown-subjects.ts';
 
 /** The id of a weakness begins with its kind and its cause. These words are from earlier releases, whose events stay in the history. */
 const RELEASED_KINDS: Readonly<Record<string, ProblemKind>> = {
@@ -67,12 +68,18 @@ const toFailedPowerOn = (target: string): FencingEvent => ({
 
 export function assessProblems(
   status: ClusterStatus,
-  { open = [], lostNodes, unfencedNodes = [], unpoweredNodes = [] }: Partial<AssessmentRequest> = {},
+  {
+    open = [],
+    lostNodes,
+    awaitedNodes = [],
+    unfencedNodes = [],
+    unpoweredNodes = [],
+  }: Partial<AssessmentRequest> = {},
 ): Assessment {
   const rows = Object.values(PROBLEM_TABLE).filter(row => !('no' in row.alerts) || isLeftToFault(row));
   const fencing = [...unfencedNodes.map(toFailedFencing), ...unpoweredNodes.map(toFailedPowerOn)];
   const resources = addServiceStates(listRows(status), judgeServices(status));
-  const findings = runFinders(status, { rows: resources, fencing, lostNodes }, rows);
+  const findings = runFinders(status, { rows: resources, fencing, lostNodes, awaitedNodes }, rows);
 
   const present = findings.flatMap(finding => {
     const rule = findRule(finding.kind, finding.cause);
@@ -91,6 +98,7 @@ export function assessProblems(
     present: mergeWeaknesses(present),
     absent,
     remedies: listRemedies(status, findings),
+    requestedStates: listRequestedStates(status),
     validUntil: deadlines.length === 0 ? undefined : instant(Math.min(...deadlines)),
   };
 }
@@ -103,6 +111,12 @@ function proveAbsence(
   const [kind = '', cause = ''] = id.split(' ');
   const rule = findRule(kind, cause);
   if (rule === undefined) return [];
+
+  if (rule.endsWithJoin) {
+    // A node that was removed from the cluster is not missed either.
+    const isAway = status.nodes.some(node => subjects.includes(node.name) && !isPresent(node));
+    return isAway ? [] : [{ id, delayMs: 0, isIntermittent: false }];
+  }
 
   const unknown = new Set([...listAbsentNodes(status), ...(rule.listUnknown?.(status) ?? [])]);
   if (subjects.some(subject => unknown.has(subject))) return [];

@@ -125,7 +125,8 @@ function judgeNode(status: ClusterStatus, node: NodeStatus, { fencing }: FinderC
   }
   // A guest node is offline because its resource is stopped, and the resource is judged.
   if (isShownOnline(node) || node.pending || node.kind === 'guest') return undefined;
-  return { kind: 'node-offline', severity: 'attention', text: `${name} is offline` };
+  // `findMissingNodes` decides about the alert.
+  return { kind: 'node-offline', severity: 'attention', text: `${name} is offline`, noAlert: 'requested' };
 }
 
 export const findExpiringCertificates = (status: ClusterStatus): readonly Finding[] =>

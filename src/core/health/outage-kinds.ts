@@ -3,6 +3,7 @@
 import { findFailures } from './failed-operations.ts';
 import { findFailedPowerOns } from './fencing-attempts.ts';
 import { findHeldServices } from './held-services.ts';
+import { findMissingNodes } from './missing-nodes.ts';
 import { findDroppedChanges, findNodeProblems, findQuorumProblem } from './node-problems.ts';
 import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
 import { findIncompleteInstances, findServiceProblems, findUnwatchedServices } from './service-problems.ts';
@@ -141,12 +142,16 @@ export const OUTAGE_KINDS = {
     alerts: { no: 'incident' },
   },
   'node-offline': {
-    finders: [findNodeProblems],
+    finders: [findNodeProblems, findMissingNodes],
     severities: ['attention'],
     meaning: 'A node is offline.',
     page: 'operating/troubleshooting.md#a-node-is-offline-pending-or-in-standby',
     warns: 'yes',
-    alerts: { no: 'requested' },
+    alerts: {
+      afterSeconds: 900,
+      only: 'a node that has left cleanly and is not in standby, also while it is pending',
+      endsWithJoin: true,
+    },
   },
   'failure-standby': {
     finders: [findNodeProblems],

@@ -34,6 +34,8 @@ export interface AlertRule {
   readonly listUnknown?: (status: ClusterStatus) => readonly string[];
   /** The report can pause while the fault lasts. So the problem must also be absent for `afterSeconds`. */
   readonly isIntermittent?: boolean;
+  /** The problem is the absence of a node. The join of that node ends it at once, also in a maintenance. */
+  readonly endsWithJoin?: boolean;
   /** The times at which the answer can change without a change of the CIB, in milliseconds since 1970. */
   readonly listDeadlines?: (status: ClusterStatus) => readonly number[];
 }

@@ -66,6 +66,8 @@ export interface FinderContext extends Viewpoint {
   readonly failovers?: readonly Finding[] | undefined;
   /** The nodes whose loss the event history has. */
   readonly lostNodes?: readonly string[] | undefined;
+  /** The nodes whose return an incident waits for. Only the assessment for the alerts has this list. */
+  readonly awaitedNodes?: readonly string[] | undefined;
 }
 
 type JudgedFinding = Problem & Pick<Finding, 'noAlert' | 'alertDetails' | 'weakness'>;

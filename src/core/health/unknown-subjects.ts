@@ -9,7 +9,7 @@ import { findGap, listSupplies } from './service-states.ts';
 import { indexResources } from './ties.ts';
 
 /** A node whose `pacemakerd` is stopped while its Corosync runs is online, but pending. */
-const isPresent = ({ online, pending, unclean, shutdown }: NodeStatus): boolean =>
+export const isPresent = ({ online, pending, unclean, shutdown }: NodeStatus): boolean =>
   online && !pending && !unclean && !shutdown;
 
 /** These nodes are unknown to each finder. */

@@ -1,5 +1,6 @@
 /** The text of an alert: the story of its incident, shortened for a mail, and what to do next. */
 
+import { formatList, listFirst } from '../../base/text.ts';
 import type { Instant } from '../../base/time.ts';
 import type { RecordedIncident } from '../../events/incidents.ts';
 import { describeEvent } from '../../events/sentences.ts';
@@ -31,7 +32,7 @@ export function formatAlertStory(
     formatTime,
   );
   const advice = [...listWeaknessAdvice(incident), ...selectRemedies(incident, remedies)];
-  return shorten(text + formatSection('next', advice).join(''));
+  return shorten(text + formatSection('next', listFirst(advice, MAX_REMEDIES)).join(''));
 }
 
 /** A fencing that keeps failing, for example, would fill the page with one sentence. */
@@ -43,12 +44,13 @@ function mergeSteps(steps: readonly Step[]): readonly Step[] {
   );
 }
 
-/** If several problems share the alert, each line names the subjects of its own. */
+/** If several problems share the alert, each line names the subjects that have its advice. */
 function listWeaknessAdvice({ events }: RecordedIncident): readonly string[] {
   const begins = listOpenBegins(events);
-  return begins.flatMap(({ advice, subjects }) => {
+  return [...Map.groupBy(begins, ({ advice }) => advice)].flatMap(([advice, same]) => {
     if (advice === undefined) return [];
-    return begins.length === 1 || subjects.length === 0 ? advice : `${subjects.join(', ')}: ${advice}`;
+    const subjects = [...new Set(same.flatMap(begin => begin.subjects))];
+    return begins.length === 1 || subjects.length === 0 ? advice : `${formatList(subjects)}: ${advice}`;
   });
 }
 
@@ -58,7 +60,6 @@ function selectRemedies(incident: RecordedIncident, remedies: readonly Remedy[])
   const subjects = new Set([...listAffected(incident).map(stripInstanceNumber), ...nodes]);
   return remedies
     .filter(remedy => remedy.subjects.some(subject => subjects.has(subject)))
-    .slice(0, MAX_REMEDIES)
     .map(({ text }) => toPrintableLine(text, MAX_REMEDY_LENGTH));
 }
 

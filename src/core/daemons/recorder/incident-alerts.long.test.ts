@@ -32,7 +32,7 @@ test('each crash of a service gives one alert with its story, and one when it is
   assert.ok(cluster.readEvents('node1').some(({ errorLine }) => errorLine === 'private words'));
   assert.doesNotMatch(JSON.stringify([open, resolved]), /private words/);
   assert.deepEqual(listStates([open, resolved, ...others]), BOTH);
-  assert.match(open.CRM_alert_desc, /^monitor of web on node1 failed: .*; web was away for /);
+  assert.match(open.CRM_alert_desc, /^monitor of web on node1 failed; web was away for /);
   assert.match(open.CRM_alert_story, /what +monitor of web.*decided +will recover web.*done .*away +web: /s);
   assert.equal(resolved.CRM_alert_incident, open.CRM_alert_incident);
   cluster.run(60_000);
@@ -64,9 +64,20 @@ test('a service that a lost gateway has stopped gives an alert, which is resolve
   setConnection('0');
   const alerts = take(45_000);
   assert.deepEqual(listStates(alerts), ['incident open']);
-  assert.match(alerts[0].CRM_alert_desc, /mail is down$/);
+  assert.equal(alerts[0].CRM_alert_desc, 'mail was stopped on node3 without a request; mail is down');
   setConnection('1');
   assert.deepEqual(listStates(take(15_000)), ['incident resolved']);
+});
+
+test('the subject of a demotion by a score names the service, and no score', () => {
+  const { cluster, take } = startCluster();
+  // Until then, the score would belong to the start of the cluster.
+  take(70_000);
+  const request = { kind: 'attribute', operation: 'update', name: 'master-db', value: '-INFINITY' };
+  cluster.send({ ...request, node: 'node1' }, 'crm_attribute');
+  const [text] = listTexts(take(60_000));
+  assert.match(text, /^open: \w+ was (stopped|demoted) on node1 without a request; .*db.* away/);
+  assert.doesNotMatch(text, /score|INFINITY/);
 });
 
 const UNREADY = 'db-clone on node2 is not ready to take over';
@@ -279,7 +290,7 @@ for (const [service, home, other] of [
 test('an alert without quorum names the services of the lost nodes, too', () => {
   const { cluster, take } = startCluster();
   for (const name of ['node2', 'node3']) cluster.destroy(name);
-  assert.match(listTexts(take(50_000)).at(-1), /; [^;]*mail[^;]* may be down/);
+  assert.match(listTexts(take(50_000)).at(-1), /; web, ip, db and 2 more may be down/);
 });
 
 test('a requested restart between two crashes does not hide that the service is unstable', () => {

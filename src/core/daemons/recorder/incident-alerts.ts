@@ -5,7 +5,6 @@
  * The record also has the alerts, so that those of another partition, or from before a restart, are resolved, too.
  */
 
-import { formatList } from '../../base/text.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { readAlerts } from '../../cib/alerts.ts';
@@ -13,12 +12,9 @@ import { findNotesElement, RETRIES } from '../../cib/healing-notes.ts';
 import { SERVICE_NOTES } from '../../cib/service-notes.ts';
 import type { RecordedAbsence } from '../../events/absences.ts';
 import { type ClusterEvent, type EventOfKind, listSubjects } from '../../events/event.ts';
-import { isAside, listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
+import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
+import { formatSubject } from '../../events/subject.ts';
 import {
-  describeCause,
-  describeCost,
-  describeFencings,
-  describeLaterFailure,
   findLosses,
   isFault,
   isResolved,
@@ -46,6 +42,7 @@ import {
   type State,
   type Turn,
 } from './state.ts';
+import { awaitAdvice } from './weaknesses.ts';
 
 /** The record is read at most this often. An incident is complete after this time without an event. */
 const CHECK_INTERVAL_MS = 2000;
@@ -136,7 +133,8 @@ export function sendDueAlerts(turn: Turn): void {
   const hasWaitingOthers = resolveOtherAlerts(turn, cib, { incidents, followed });
 
   // Otherwise only a change can make an alert due, and `watchIncidents` plans the check then.
-  const checkAt = needsNextCheck || hasWaitingOthers ? findNextCheck(turn) : undefined;
+  const awaitsAdvice = turn.state.weaknesses?.awaitedSince !== undefined;
+  const checkAt = needsNextCheck || hasWaitingOthers || awaitsAdvice ? findNextCheck(turn) : undefined;
   updateState(turn, { incidents: { ...watch, alerted, checkAt } });
 }
 
@@ -206,7 +204,7 @@ function resolveOtherAlerts(
     if (incident === undefined) continue;
 
     const finding = judgeIncident(turn, cib, incident);
-    if (finding.isWell && hasPassed(MIN_GAP_MS, time, turn))
+    if (finding.isWell && hasPassed(MIN_GAP_MS, time, turn) && awaitAdvice(turn))
       sendAlert(turn, finding, { id, state: 'resolved' });
     else isWaiting ||= mayEndUnseen(turn, incident, time);
   }
@@ -273,10 +271,10 @@ function sendNextAlert(
   const isWorse =
     lastAlert === undefined || lastAlert.isResolved || lost.some(name => !lastAlert.lost.includes(name));
   if (newTrouble !== undefined && isWorse) {
-    // The alert waits for the end of the recovery and for the DC's advice, so that it has the whole story. That wait has a limit.
+    // The alert waits for the end of the recovery, so that it has the whole story. That wait has a limit.
     // A node without messages finishes no recovery.
     const isStall = findStalledAuthor(finding.incident) !== undefined;
-    const isReady = isStall || (isSettled && hasAdvice(turn, finding));
+    const isReady = isStall || isSettled;
     if (!isReady && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
 
     // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
@@ -285,6 +283,7 @@ function sendNextAlert(
     const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
     if (mayBeFenced && isSender(turn, finding.incident) && recordAlert(turn, id, 'open')) return undefined;
 
+    if (!awaitAdvice(turn)) return undefined;
     sendAlert(turn, finding, { id, state: 'open' });
     return { ...alert, isResolved: false };
   }
@@ -292,15 +291,9 @@ function sendNextAlert(
   // Only an open alert is resolved, and not so soon that the two alerts could change places.
   const isOpen = lastAlert !== undefined && !lastAlert.isResolved;
   if (!isOpen || !isWell || !hasPassed(MIN_GAP_MS, lastAlert.time, turn)) return lastAlert;
+  if (!awaitAdvice(turn)) return lastAlert;
   sendAlert(turn, finding, { id, state: 'resolved' });
   return { ...alert, isResolved: true };
-}
-
-/** Whether the DC has assessed the state in which the incident has left the cluster. A weakness has its advice in its event. */
-function hasAdvice({ state: { weaknesses: watch } }: Turn, { incident }: Finding): boolean {
-  const lastOrder = incident.events.findLast(event => !isAside(event))?.order ?? 0;
-  // Only the DC has the watch, so another node has no assessment to wait for.
-  return watch === undefined || watch.assessedOrder >= lastOrder;
 }
 
 /** Adds the event for an alert of this node, unless the record has it. Returns whether it was added. */
@@ -334,20 +327,12 @@ function sendAlert(
 
   // An agent can print a secret, and an alert leaves the cluster.
   const publicIncident = { ...incident, events: omitAgentOutput(incident.events) };
-  const story = formatAlertStory(publicIncident, turn.state.weaknesses?.remedies ?? [], time =>
+  const story = formatAlertStory(publicIncident, turn.remedies ?? [], time =>
     formatTimestamp(time, turn.env.host.zoneOffset),
   );
 
-  const missingNodes = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
-  const summary = [
-    describeCause(publicIncident),
-    describeLaterFailure(incident),
-    ...describeFencings(incident),
-    describeCost({ ...incident, absences: listReportedAbsences(turn, incident) }),
-    missingNodes,
-  ]
-    .filter(Boolean)
-    .join('; ');
+  const absences = listReportedAbsences(turn, incident);
+  const summary = formatSubject(publicIncident, { absences, missingNodes: losses.nodes });
 
   const event = {
     kind: 'incident',

@@ -72,11 +72,10 @@ export interface WeaknessWatch {
   readonly change: { readonly firstAt: Instant; readonly lastAt: Instant } | undefined;
   /** When an assessment is due without a change. */
   readonly dueAt: Instant | undefined;
-  /** The pending request. `isQuiet`: the cluster had nothing to do. `order` is that of the last event before it. */
-  readonly request: { readonly isQuiet: boolean; readonly order: number } | undefined;
-  /** Those of the last assessment, which knows the events up to `assessedOrder`. */
-  readonly remedies: readonly Remedy[];
-  readonly assessedOrder: number;
+  /** The pending request. `isQuiet`: the cluster had nothing to do. */
+  readonly request: { readonly isQuiet: boolean } | undefined;
+  /** Since when an alert waits for the next assessment, which has its advice. */
+  readonly awaitedSince: Instant | undefined;
   /** Since when each weakness of the last assessment has been present or absent, by its id. */
   readonly presentSince: ReadonlyMap<string, Instant>;
   readonly absentSince: ReadonlyMap<string, Instant>;
@@ -154,6 +153,8 @@ export const INITIAL_STATE: State = {
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** The events of this step. */
   readonly observed: ClusterEvent[];
+  /** Those of an assessment that has arrived in this step. An earlier one can advise what is no longer true. */
+  remedies?: readonly Remedy[];
   /** The events must be saved and sent in this step: only this node has one of them and may be fenced in a moment, or it exits. */
   isUrgent: boolean;
 }

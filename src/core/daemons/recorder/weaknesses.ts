@@ -7,9 +7,11 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { followLosses } from '../../events/node-losses.ts';
 import { listLastFencings, listUnpoweredNodes } from '../../events/trouble.ts';
 import { type Assessment, identifyWeakness, listOpenBegins } from '../../events/weaknesses.ts';
 import { hostNow, toDeadline } from '../host-clock.ts';
+import { remindOfStates } from './reminders.ts';
 import {
   listKnownEvents,
   reportFact,
@@ -26,13 +28,14 @@ const MAX_DELAY = milliseconds(5000);
 /** A problem that has lasted so long shares the alert of another one, even before its own delay is over. */
 const SHARED_ALERT_MS = 20_000;
 const MAX_ADVICE_LENGTH = 600;
+/** If the scheduler's thread is busy for longer, an alert is sent without advice. */
+const MAX_ADVICE_DELAY_MS = 10_000;
 
 const NEW_WATCH: WeaknessWatch = {
   change: undefined,
   dueAt: undefined,
   request: undefined,
-  remedies: [],
-  assessedOrder: 0,
+  awaitedSince: undefined,
   presentSince: new Map(),
   absentSince: new Map(),
 };
@@ -75,8 +78,7 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   const isQuiet = isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
   const change = isSettled && !isQuiet ? { firstAt: now, lastAt: now } : undefined;
   const events = listKnownEvents(turn);
-  const order = events.reduce((latest, event) => Math.max(latest, event.order), 0);
-  updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet, order } } });
+  updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet } } });
 
   const lostNodes = [...turn.state.goneNodes];
   const unfencedNodes = listLastFencings(events).flatMap(({ node, failure }) =>
@@ -85,6 +87,8 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   const request = {
     open: listOpenWeaknesses(turn),
     lostNodes,
+    // After a restart of this `pacemakerd`, only the record has the earlier losses.
+    awaitedNodes: [...lostNodes, ...events.reduce(followLosses, []).map(({ node }) => node)],
     unfencedNodes,
     unpoweredNodes: listUnpoweredNodes(events),
   };
@@ -128,11 +132,32 @@ export function recordAssessment(turn: Turn, assessment: Assessment): void {
   const nextEnd =
     watch.request.isQuiet && turn.state.isSettled ? recordEnds(turn, assessment, absentSince) : undefined;
 
-  const dueAt = earliest(nextBegin, nextEnd, findReviewTime(turn, assessment));
-  const advice = { remedies: assessment.remedies, assessedOrder: watch.request.order };
+  // A transient standby is missing for a moment while its node restarts, and must keep its begin.
+  const states = watch.request.isQuiet ? assessment.requestedStates : undefined;
+  const nextReminder = states && remindOfStates(turn, states);
+
+  const dueAt = earliest(nextBegin, nextEnd, nextReminder, findReviewTime(turn, assessment));
   updateState(turn, {
-    weaknesses: { ...watch, ...advice, dueAt, request: undefined, presentSince, absentSince },
+    weaknesses: { ...watch, dueAt, request: undefined, awaitedSince: undefined, presentSince, absentSince },
   });
+
+  // The waiting alerts are sent in this step.
+  const { incidents } = turn.state;
+  turn.remedies = assessment.remedies;
+  if (watch.awaitedSince !== undefined && incidents !== undefined)
+    updateState(turn, { incidents: { ...incidents, checkAt: now } });
+}
+
+/** Whether an alert can be sent in this step. Otherwise an assessment is requested, so that the alert has the advice of its own moment. */
+export function awaitAdvice(turn: Turn): boolean {
+  const { weaknesses: watch } = turn.state;
+  const { now } = turn.env;
+  // Only the DC has the watch, so another node has no assessment to wait for.
+  if (watch === undefined || turn.remedies !== undefined) return true;
+  if (watch.awaitedSince !== undefined) return now - watch.awaitedSince >= MAX_ADVICE_DELAY_MS;
+
+  updateState(turn, { weaknesses: { ...watch, dueAt: now, awaitedSince: now } });
+  return false;
 }
 
 /**

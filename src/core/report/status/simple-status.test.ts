@@ -35,3 +35,9 @@ test('the finding of a node does not continue the nodes of a failure', () => {
   const others = ['r failed on a', 'b: the disk is full'];
   assert.equal(statusOf({ problems: { others } }), 'CLUSTER WARN: r failed on a; b: the disk is full');
 });
+
+test('of 500 problems, the line names five and counts the others', () => {
+  const others = Array.from({ length: 500 }, (_, i) => `r${i} failed`);
+  const line = 'CLUSTER WARN: r0 failed, r1 failed, r2 failed, r3 failed, r4 failed, and 495 more';
+  assert.equal(statusOf({ problems: { others } }), line);
+});

@@ -1,4 +1,5 @@
 /** The cluster status in one line for monitoring systems: `CLUSTER OK: …` or `CLUSTER WARN: …`. */
+import { listFirst } from '../../base/text.ts';
 import type { ClusterStatus } from '../../status/cluster-status.ts';
 import { countInstances } from './resource-list.ts';
 
@@ -9,6 +10,10 @@ export interface LineProblems {
   readonly others: readonly string[];
 }
 
+/** A monitoring system cuts a long line, and a person does not read it. */
+const MAX_NAMED_NODES = 8;
+const MAX_NAMED_PROBLEMS = 5;
+
 /** An outage comes first. Without one, the line begins as that of Pacemaker does, which scripts match. */
 export function simpleStatus(
   status: ClusterStatus,
@@ -18,8 +23,8 @@ export function simpleStatus(
   const offline = nodes.filter(({ online }) => !online).map(({ name }) => `offline node: ${name}`);
   const warnings = [
     ...(dc === undefined ? ['No DC'] : []),
-    ...(offline.length > 0 ? [offline.join(' ')] : []),
-    ...others,
+    ...(offline.length > 0 ? [listFirst(offline, MAX_NAMED_NODES).join(' ')] : []),
+    ...listFirst(others, MAX_NAMED_PROBLEMS),
   ];
   // After a comma, `node2: …` would continue the list of nodes in `web failed on node1`.
   const separator = others.some(other => /^\S+: /.test(other)) ? '; ' : ', ';
