@@ -129,6 +129,18 @@ export async function checkReportedSettings(
   return settingsError === undefined ? undefined : failWith(describeSettingErrors(database, [settingsError]));
 }
 
+/** Fails if a restart can empty an unlogged table, for a caller that cannot read the host. */
+export async function checkReportedTables(
+  client: ProcedureClient,
+  { id, server, primary }: RunningDatabase,
+): Promise<Failure | undefined> {
+  const { mayHaveUnloggedRows } = await readReport(client, server, primary);
+  if (!mayHaveUnloggedRows) return undefined;
+  return failWith(
+    `${id} was not restarted, because that empties its unlogged tables, which can have rows; "crm resource restart ${id} --may-empty" accepts that`,
+  );
+}
+
 /** Returns why there is no trial, or its result. */
 export async function runTrial(
   client: ProcedureClient,

@@ -39,6 +39,7 @@ import {
 } from './settings.ts';
 import { observeStandby, withReceivedWal } from './standby.ts';
 import { chooseStandby, findFlushed } from './standby-choice.ts';
+import { lookForUnloggedRows } from './unlogged-tables.ts';
 import { findArchivedLsn, publishConsumers, tendBacklog } from './wal-consumers.ts';
 import { adjustRetention } from './wal-retention.ts';
 
@@ -139,6 +140,7 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
     archivedLsn: findArchivedLsn(instance, facts),
     backlog: reportBacklog(instance),
     logicalSlots: facts.logicalSlots,
+    mayHaveUnloggedRows: context.run.state?.unlogged?.mayHaveRows,
     settingsError: facts.settingsError ?? undefined,
     address: { host: findOwnAddress(context), port },
   };
@@ -195,32 +197,46 @@ export async function tendPrimary(
       (await performSteps(context, reading, steps, successor ? 20_000 : 2000))
     )
       continue;
-    if (steps.length === 0) await correctSettings(context, facts);
-    createReplicationRole(context);
-    // Both would delay the entry of the standby.
-    if (reading.record?.standby !== undefined) {
-      leaveCrowdedSegment(context, facts);
-      hastenCheckpoint(context);
-    }
-    const copying = reading.peers.filter(
-      ({ node, state }) => state !== 'stopped' && findFlushed(facts, node) < 0,
-    );
-    dropCopySlots(
-      instance,
-      facts,
-      copying.map(({ node }) => node),
-    );
-    const alone = context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
-    await cluster.publish({
-      state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
-    });
-    if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
-    await attempt(() => rememberTaken(instance, reading.peers));
-    await publishConsumers(context, reading, { asPrimary: facts });
-    // No transition waits for it. After a step, the facts can name a former standby.
-    if (mayRepair && steps.length === 0) await attempt(() => keepWalForStandbys(context, reading, facts));
+    await tendSurroundings(context, reading, facts, { mayRepair, isSettled: steps.length === 0 });
     return steps.length === 0;
   }
+}
+
+/** All work beside the choice of the synchronous standby. `isSettled`: that choice has left no step. */
+async function tendSurroundings(
+  context: Context,
+  reading: Reading,
+  facts: ServerFacts,
+  { mayRepair, isSettled }: { readonly mayRepair: boolean | undefined; readonly isSettled: boolean },
+): Promise<void> {
+  const { instance, cluster } = context;
+  if (isSettled) await correctSettings(context, facts);
+  createReplicationRole(context);
+  // Both would delay the entry of the standby.
+  if (reading.record?.standby !== undefined) {
+    leaveCrowdedSegment(context, facts);
+    hastenCheckpoint(context);
+  }
+  const copying = reading.peers.filter(
+    ({ node, state }) => state !== 'stopped' && findFlushed(facts, node) < 0,
+  );
+  dropCopySlots(
+    instance,
+    facts,
+    copying.map(({ node }) => node),
+  );
+
+  const alone = context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
+  await cluster.publish({
+    state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
+  });
+
+  if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
+  if (mayRepair) await attempt(() => lookForUnloggedRows(context));
+  await attempt(() => rememberTaken(instance, reading.peers));
+  await publishConsumers(context, reading, { asPrimary: facts });
+  // No transition waits for it. After a step, the facts can name a former standby.
+  if (mayRepair && isSettled) await attempt(() => keepWalForStandbys(context, reading, facts));
 }
 
 const MAX_FILES_OF_SEGMENT = 2;

@@ -47,6 +47,8 @@ interface RunState {
   readonly allowed?: { readonly epoch: string | undefined; readonly nodes: readonly string[] };
   /** While a standby is away: the further WAL that the primary keeps. It is 0 after the disk has run low. */
   readonly walRaiseBytes?: number | undefined;
+  /** The last look at the files of the unlogged tables. */
+  readonly unlogged?: { readonly mayHaveRows: boolean; readonly until: number };
   /** The last decision of each topic. */
   readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */

@@ -73,8 +73,11 @@ test('the survey shows the refusal of the primary, and the unlogged tables of a 
   });
   assert.equal(refusal, 'no pg_hba.conf entry');
   db.write('data/PG_VERSION', '15');
-  for (const file of ['base/1/9', 'base/5/9_init', 'pg_tblspc/8/PG_15_1/6/9_init'])
+  for (const file of ['base/4/9_init', 'base/4/9', 'base/5/9_init', 'pg_tblspc/8/PG_15_1/6/9_init'])
     db.write(`data/${file}`, '');
+  // The database 1 has a logged table, and 4 an empty unlogged one with an index.
+  for (const file of ['base/1/9', 'base/4/10_init', 'base/4/10', 'base/5/9', 'pg_tblspc/8/PG_15_1/6/9'])
+    db.write(`data/${file}`, 'page');
   assert.match(listUnloggedTables(db.context.instance).join(), /^\D*OID 5\D*OID 6$/);
 });
 

@@ -2,7 +2,12 @@
 
 import { inspectNodes } from '../client/inspections.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
-import { checkReportedSettings, listRunningDatabases, runTrial } from '../client/standby-trial.ts';
+import {
+  checkReportedSettings,
+  checkReportedTables,
+  listRunningDatabases,
+  runTrial,
+} from '../client/standby-trial.ts';
 import { writeChange } from '../client/write-change.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import type { DeletionRequest } from '../core/cib/deletion-request.ts';
@@ -189,11 +194,13 @@ export async function recordCommit(caller: Caller, { plan, steps, reason }: Comm
 
 const STOP_MARGIN_MS = 120_000;
 
-/** Throws if a setting would keep all copies of a database from starting again. Without a fit standby there is no trial. */
+/** Throws if the restart would empty a table, or if a setting would keep all copies from starting again. Without a fit standby there is no trial. */
 async function tryStandbyFirst(caller: Caller, status: ClusterStatus, resource: string): Promise<void> {
   const client = createWebClient(caller);
   for (const database of listRunningDatabases(status, [resource])) {
-    const result = (await checkReportedSettings(client, database)) ?? (await runTrial(client, database));
+    const refusal =
+      (await checkReportedTables(client, database)) ?? (await checkReportedSettings(client, database));
+    const result = refusal ?? (await runTrial(client, database));
     if (isExpectedFailure(result)) throw new ApiError(409, 'trial-failed', result.message);
   }
 }

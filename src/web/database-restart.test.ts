@@ -53,3 +53,10 @@ test('no copy stops while the primary cannot reload its settings', async context
   assert.match(reply.body.message, /the settings on node1 have an error: line 3 of/);
   assert.deepEqual(stopped, []);
 });
+
+test('no copy stops while an unlogged table can have rows', async context => {
+  const { reply, stopped } = await restartDatabase(context, { mayHaveUnloggedRows: true });
+  assert.equal(reply.status, 409);
+  assert.match(reply.body.message, /unlogged tables.*--may-empty/);
+  assert.deepEqual(stopped, []);
+});

@@ -45,7 +45,8 @@ testOnHosts(
     await site.follow('operating/replicated-database.md', 'crm_mon');
     const follow = openPage(site, 'operating/postgresql-backups.md');
     await site.query('node1', 'CREATE UNLOGGED TABLE baskets (id int)');
-    assert.match(await follow('cron.d'), /unlogged tables: postgres.public.baskets/);
+    // A table without rows prevents no restart.
+    assert.doesNotMatch(await follow('cron.d'), /postgres.public.baskets/);
     const expectRows = async (primary: string, count: number): Promise<void> => {
       for (const node of site.nodes)
         assert.equal(await site.query(node, 'SELECT count(*) FROM sales'), `${count}`);

@@ -37,12 +37,13 @@ testOnHosts(
     await site.run(
       'node1',
       `set -e; pg_ctlcluster 15 main stop; systemctl start postgresql@15-main
-      ${AS_POSTGRES} createdb "Ann's shop"; ${AS_POSTGRES} psql "Ann's shop" -c 'CREATE UNLOGGED TABLE baskets (id int)'
+      ${AS_POSTGRES} createdb "Ann's shop"; ${AS_POSTGRES} psql "Ann's shop" -c 'CREATE UNLOGGED TABLE baskets AS SELECT 1'
       nft 'add table inet site; add chain inet site input { type filter hook input priority 0; }; add rule inet site input tcp dport 5432 drop'`,
     );
     assert.match(await site.run('node1', `${SET_UP} pgdata=${DATA}`, 1), /is \/srv\/data, but pgdata is/);
+    assert.match(await site.run('node1', SET_UP, 1), /baskets.*--may-empty/);
     assert.match(
-      await site.run('node1', SET_UP, 1),
+      await site.run('node1', `${SET_UP} --may-empty`, 1),
       /unlogged tables: "Ann's shop".public.baskets.*node2 cannot connect to node1: .*port 5432/s,
     );
     await site.run('node1', `nft delete table inet site && ${SET_UP}`);

@@ -214,9 +214,9 @@ export const SHELL_FOLDERS: readonly string[] = [
   'history',
   'cib',
   'setup',
-  'procedures',
   'databases',
   'postgresql',
+  'procedures',
   'commands',
   'shell',
 ];

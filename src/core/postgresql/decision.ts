@@ -59,6 +59,8 @@ export interface Report {
   readonly backlog?: BacklogReport | undefined;
   /** The logical slots of a primary. */
   readonly logicalSlots?: readonly string[];
+  /** An unlogged table of a primary has pages. */
+  readonly mayHaveUnloggedRows?: boolean | undefined;
   /** The place of the error, if a primary cannot reload its settings. */
   readonly settingsError?: string | undefined;
   /** The address at which the standbys connect to a primary. */

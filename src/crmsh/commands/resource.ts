@@ -31,8 +31,8 @@ interface MetaAttribute {
 }
 
 async function confirmEndOfPrimaries(session: Session, ids: readonly string[]): Promise<boolean> {
-  const { auditPrimaries, confirmUnloggedTables } = await import('../postgresql/audits.ts');
-  return confirmUnloggedTables(session, await auditPrimaries(session, ids));
+  const { confirmUnloggedTables } = await import('../postgresql/unlogged-tables.ts');
+  return confirmUnloggedTables(session, ids);
 }
 
 /** Creates a command that sets a meta attribute of resources. */
@@ -279,7 +279,8 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC …',
       summary: 'stop resources and start them again',
       help: `For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
-if that fails. --force restarts all copies at once.`,
+if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
+unless --may-empty gives them up.`,
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words: [, ...operands] }) =>

@@ -3,8 +3,9 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { confirmCommand } from '../cib/side-effects.ts';
 import { runTool } from '../cib/tool.ts';
-import { auditPrimaries, confirmUnloggedTables } from '../postgresql/audits.ts';
+import { auditPrimaries } from '../postgresql/audits.ts';
 import { tryStandbyFirst } from '../postgresql/restart.ts';
+import { checkTablesForRestart, MAY_EMPTY } from '../postgresql/unlogged-tables.ts';
 import type { Session } from '../session/session.ts';
 
 /** Such as the name of a node after that of a resource. `crm_resource` reports a missing cluster. */
@@ -16,7 +17,9 @@ async function findUnknownId(session: Session, ids: readonly string[]): Promise<
   return ids.find(id => !resourceById.has(id) && !resourceById.has(`${id}:0`));
 }
 
-export async function restartResources(session: Session, operands: readonly string[]): Promise<boolean> {
+export async function restartResources(session: Session, words: readonly string[]): Promise<boolean> {
+  const mayEmpty = words.includes(MAY_EMPTY);
+  const operands = words.filter(word => word !== MAY_EMPTY);
   const ids = operands.filter(word => word !== '--force' && word !== '-F');
   if (ids.length === 0) return session.error('usage: restart RSC …');
   const unknown = await findUnknownId(session, ids);
@@ -24,7 +27,8 @@ export async function restartResources(session: Session, operands: readonly stri
     return session.error(`resource ${unknown} does not exist; nothing was restarted`);
   const isForced = session.options.force || ids.length < operands.length;
   const primaries = await auditPrimaries(session, ids);
-  if (!(await confirmUnloggedTables(session, primaries))) return false;
+  for (const primary of primaries)
+    if (!(await checkTablesForRestart(session, primary, { mayEmpty }))) return false;
   for (const id of ids) {
     if (!(await confirmCommand(session, { verb: 'restart', subject: id }))) return false;
     const database = primaries.find(primary => id === primary.id || id === primary.server);

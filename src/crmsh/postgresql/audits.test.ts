@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AUDIT, DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
-import { auditDatabases, auditPrimaries, confirmUnloggedTables } from './audits.ts';
+import { auditDatabases } from './audits.ts';
 
 const UNIT = { name: 'db.service', isOwn: true, isEnabled: false, dependents: [] };
 
@@ -58,17 +58,3 @@ for (const [title, change, expected] of [
     await auditDatabases(session, hosts.status, [{ name: 'a' }, { name: 'b', host: 'b' }]);
     assert.match(takeErrors(), expected);
   });
-
-test('a stop of the database names its unlogged tables, and only a terminal gets a question', async () => {
-  const hosts = new DatabaseHosts();
-  hosts.copies.a.audit = { ...AUDIT, unloggedTables: ['shop.public.baskets'] };
-  const { session } = hosts.createSession();
-  Object.assign(session.io, { isTerminal: true });
-  session.promptUser = async () => 'n';
-  const confirm = async (id: string) => confirmUnloggedTables(session, await auditPrimaries(session, [id]));
-  assert.equal(await confirm('postgresql-server'), false);
-  assert.equal(await confirm('power'), true);
-  const { status, errors } = await hosts.crm('resource stop postgresql', { force: false });
-  assert.match(errors, /unlogged tables: shop.public.baskets/);
-  assert.equal(status, 0);
-});

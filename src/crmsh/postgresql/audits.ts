@@ -23,18 +23,6 @@ import {
   listSettingWarnings,
 } from './settings-findings.ts';
 
-const MAX_TABLES = 20;
-
-export function describeUnloggedTables({ audit }: Audited): readonly string[] {
-  const tables = audit?.unloggedTables ?? [];
-  if (tables.length === 0) return [];
-  const rest = tables.length > MAX_TABLES ? [`${tables.length - MAX_TABLES} more`] : [];
-  const names = [...tables.slice(0, MAX_TABLES), ...rest].join(', ');
-  return [
-    `each start by the cluster empties the unlogged tables: ${names}; ALTER TABLE … SET LOGGED keeps their rows`,
-  ];
-}
-
 export function warnOfArchive(session: Session, { name, audit }: Audited): void {
   if (audit?.cannotReadArchive)
     session.warn(
@@ -64,9 +52,14 @@ export function describeStarter(starter: Starter): readonly string[] {
   ];
 }
 
-const auditCopies = (session: Session, hosts: readonly ClusterHost[], { xml }: ResourceStatus) =>
+const auditCopies = (
+  session: Session,
+  hosts: readonly ClusterHost[],
+  { xml }: ResourceStatus,
+  limits = GLANCE,
+) =>
   runSetup(session, hosts, () => ({ ...readPairs(xml), audits: true }), {
-    ...GLANCE,
+    ...limits,
     purpose: 'check PostgreSQL',
   });
 
@@ -158,6 +151,7 @@ export interface AuditedPrimary extends RunningDatabase {
 export async function auditPrimaries(
   session: Session,
   ids: readonly string[],
+  limits = GLANCE,
 ): Promise<readonly AuditedPrimary[]> {
   if (session.usesCibFile) return [];
   // The command itself reports a missing cluster. The whole CIB can be large.
@@ -169,25 +163,11 @@ export async function auditPrimaries(
   const status = readClusterStatus({ cib: reply.output, ...hostTime() });
   for (const { id, server, primary, instance } of listRunningDatabases(status, ids)) {
     const hosts = await selectHosts(session, [primary]);
-    const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance);
+    const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance, limits);
     for (const facts of isExpectedFailure(copies) ? [copies] : copies)
       primaries.push({ id, server, primary, facts });
   }
   return primaries;
-}
-
-/** Returns whether the command may go on. */
-export async function confirmUnloggedTables(
-  session: Session,
-  primaries: readonly AuditedPrimary[],
-): Promise<boolean> {
-  const warnings: string[] = [];
-  for (const { id, facts } of primaries)
-    if (isExpectedFailure(facts))
-      session.warn(`any unlogged table of ${id} will be emptied (${facts.message})`);
-    else warnings.push(...describeUnloggedTables(facts));
-  for (const text of warnings) session.warn(text);
-  return warnings.length === 0 || confirmOnTerminal(session, 'Empty these tables');
 }
 
 /** Only a terminal gets the question: a script keeps its exit status. */

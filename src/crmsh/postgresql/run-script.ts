@@ -3,7 +3,7 @@ import type { Session } from '../session/session.ts';
 import { type Database, readDatabase, type Values } from './database.ts';
 import { endConflict } from './end-conflict.ts';
 import { restoreDatabase } from './restore.ts';
-import { setUpDatabase } from './set-up.ts';
+import { type SetupOptions, setUpDatabase } from './set-up.ts';
 import { takeOver } from './take-over.ts';
 
 /** A repetition of the first command has `primary=`, and gives up no copy of the same database. */
@@ -15,23 +15,23 @@ function endsConflict({ id, status, parameters, primary, replaced }: Database): 
 function runScript(
   session: Session,
   database: Database,
-  { name, values, isPlan }: { readonly name: string; readonly values: Values; readonly isPlan: boolean },
+  { name, values, isPlan, mayEmpty }: SetupOptions & { readonly name: string; readonly values: Values },
 ): Promise<boolean | Failure> {
   if (name === 'postgresql-restore') return restoreDatabase(session, database, values, isPlan);
   if (name === 'postgresql-takeover') return takeOver(session, database, isPlan);
   if (endsConflict(database)) return endConflict(session, database, isPlan);
-  return setUpDatabase(session, database, values, isPlan);
+  return setUpDatabase(session, database, values, { isPlan, mayEmpty });
 }
 
 export async function runDatabaseScript(
   session: Session,
   name: string,
   values: Values,
-  { isPlan }: { readonly isPlan: boolean },
+  options: SetupOptions,
 ): Promise<boolean> {
   const database = session.accept(await readDatabase(session, values));
   if (database === undefined) return false;
-  const result = await runScript(session, database, { name, values, isPlan });
-  if (result === true && isPlan) session.writeLine('Nothing has been changed.');
+  const result = await runScript(session, database, { name, values, ...options });
+  if (result === true && options.isPlan) session.writeLine('Nothing has been changed.');
   return session.accept(result) ?? false;
 }

@@ -18,7 +18,7 @@ const UNIT = { name: 'db.service', isOwn: true, isEnabled: true, dependents: [] 
 test('the first run warns of unlogged tables, admits addresses for names, and accepts the copies that it keeps', async () => {
   const hosts = new DatabaseHosts({ text: NODES });
   hosts.copies.a.audit = { ...AUDIT, starters: [UNIT], unloggedTables: ['baskets'] };
-  const { status, output, errors } = await hosts.crm(SET_UP, { force: false });
+  const { status, output, errors } = await hosts.crm(`${SET_UP} --may-empty`, { force: false });
   assert.equal(status, 0, errors);
   assert.match(output, /a: disable db.service/);
   assert.match(errors, /unlogged tables: baskets/);

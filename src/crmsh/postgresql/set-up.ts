@@ -15,7 +15,7 @@ import {
   type Rivalry,
 } from '../databases/request-checks.ts';
 import type { Session } from '../session/session.ts';
-import { confirmOnTerminal, describeFork, describeUnloggedTables } from './audits.ts';
+import { describeFork } from './audits.ts';
 import {
   type Copy,
   type Database,
@@ -26,6 +26,7 @@ import {
 } from './database.ts';
 import { isUnprepared, listSetupObstacles } from './obstacles.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
+import { describeUnloggedTables, refuseUnloggedRows } from './unlogged-tables.ts';
 import { watchCopies } from './watch-copies.ts';
 
 function findRequestProblem(database: Database, values: Values): string | undefined {
@@ -164,12 +165,18 @@ async function prepareHosts(
   return isExpectedFailure(stopped) ? stopped : true;
 }
 
+export interface SetupOptions {
+  readonly isPlan: boolean;
+  /** The rows of the unlogged tables are given up. */
+  readonly mayEmpty: boolean;
+}
+
 /** Checks everything before it stops a server. */
 export async function setUpDatabase(
   session: Session,
   request: Database,
   values: Values,
-  isPlan: boolean,
+  { isPlan, mayEmpty }: SetupOptions,
 ): Promise<boolean | Failure> {
   const { parameters, record, primary } = request;
   const isNew = parameters === undefined;
@@ -181,6 +188,9 @@ export async function setUpDatabase(
   const surveyed = await survey(session, database, values);
   if (isExpectedFailure(surveyed)) return surveyed;
   const { source, copies } = surveyed;
+  // A later run never stops the primary.
+  const refusal = isNew && !mayEmpty ? refuseUnloggedRows(source) : undefined;
+  if (refusal !== undefined) return refusal;
   const { pgdata, bindir } = source;
   const filled = fillTemplate('postgresql', SETUP, { ...values, pgdata, bindir });
   if (!filled.ok) return filled;
@@ -191,14 +201,13 @@ export async function setUpDatabase(
     session.writeLine(line);
   for (const copy of replaced) session.writeLine(describeReplacement(copy, database));
   if (isNew) session.write(`${source.name} becomes the primary, with this configuration:\n${filled.text}`);
-  const unlogged = isNew ? describeUnloggedTables(source) : [];
+  const unlogged = isNew ? [describeUnloggedTables(source) ?? []].flat() : [];
   // Settings in the data folder arrive with the copy.
   const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
   const forks = isNew ? [] : replaced.flatMap(copy => describeFork(database.id, source, copy));
   const ofHosts = configured.flatMap(copy => listSettingWarnings(copy).map(text => `${copy.name}: ${text}`));
   for (const text of [...ofHosts, ...compareSettings(configured), ...forks, ...unlogged]) session.warn(text);
   if (isPlan) return true;
-  if (unlogged.length > 0 && !(await confirmOnTerminal(session, 'Empty these tables'))) return false;
   if (!session.accept(await prepareHosts(session, database, surveyed))) return false;
   if (isNew) {
     if (!session.accept(await recordPrimary(session, database, source))) return false;

@@ -1,6 +1,8 @@
 /** `resource switchover` and `node drain`. */
 
 import { runProcedure } from '../../client/procedure.ts';
+import { listRunningDatabases } from '../../client/standby-trial.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { planProcedure } from '../../planning/procedures/procedure.ts';
 import { hasUnreadyNode } from '../../planning/procedures/readiness.ts';
@@ -41,6 +43,26 @@ export async function drainNode(session: Session, words: readonly string[]): Pro
   return carryOut(session, { kind: 'drain', node, mayStop: parsed.values['may-stop'] }, parsed.values);
 }
 
+/** PostgreSQL replicates no unlogged table, so no move could keep their rows. */
+async function nameTablesOfMove(
+  session: Session,
+  input: ScheduleInput,
+  request: ProcedureRequest,
+): Promise<void> {
+  const status = readClusterStatus(input);
+  const ids = request.kind === 'switchover' ? [request.resource] : status.resources.map(({ id }) => id);
+  const moved = listRunningDatabases(status, ids).filter(({ primary }) =>
+    request.kind === 'switchover' ? primary !== request.node : primary === request.node,
+  );
+  if (moved.length === 0) return;
+
+  const { nameUnloggedTables } = await import('../postgresql/unlogged-tables.ts');
+  await nameUnloggedTables(
+    session,
+    moved.map(({ id }) => id),
+  );
+}
+
 async function carryOut(
   session: Session,
   given: ProcedureRequest,
@@ -54,6 +76,7 @@ async function carryOut(
     const request =
       given.kind === 'drain' ? { ...given, keepsQuorum: (await queryVotes(session))(given.node) } : given;
     const input = await client.readInput();
+    await nameTablesOfMove(session, input, request);
     if (!options.plan) {
       const warnings = hasUnreadyNode(readClusterStatus(input)) ? planProcedure(input, request).warnings : [];
       if (!(await confirmTargets(session, warnings))) return false;

@@ -23,7 +23,7 @@ export const SETUP: TerminalRecipe = {
       reason: 'The set-up disables its unit, but cannot tell what any other script does.',
     },
     {
-      text: 'Each start and each switchover empties all unlogged tables. "ALTER TABLE … SET LOGGED" keeps their rows.',
+      text: 'Each start and each switchover empties all unlogged tables. "ALTER TABLE … SET LOGGED" keeps their rows. While one has rows, the set-up needs --may-empty.',
       reason: 'PostgreSQL does not replicate them, and each server starts as a standby.',
     },
     {
