@@ -109,6 +109,7 @@ export interface ServerFacts {
   readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
   readonly senders: readonly Sender[];
   readonly idleSlots: readonly IdleSlot[];
+  /** Without the temporary and the invalidated ones. */
   readonly logicalSlots: readonly string[];
   readonly archiveMode: string;
   /** The last file for which the archiver has failed. */
@@ -122,6 +123,10 @@ export interface ServerFacts {
   readonly pageBytes: number;
 }
 
+/** The column `invalidation_reason` exists from 17 on, and `conflicting` from 16 on. */
+const IS_VALID = `(wal_status IS DISTINCT FROM 'lost' AND to_jsonb(slot) ->> 'invalidation_reason' IS NULL
+  AND to_jsonb(slot) ->> 'conflicting' IS DISTINCT FROM 'true')`;
+
 /** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. A view costs a new session more than its functions do. */
 const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
@@ -133,10 +138,10 @@ const FACTS = `SELECT jsonb_build_object(
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
   'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'state', state,
     'flushed', flush_lsn - '0/0', 'isSynchronous', sync_priority > 0) FROM pg_stat_get_wal_senders()),
-  'idleSlots', ARRAY(SELECT jsonb_build_object('name', slot_name, 'holdsWal', restart_lsn IS NOT NULL,
+  'idleSlots', ARRAY(SELECT jsonb_build_object('name', slot_name, 'holdsWal', restart_lsn IS NOT NULL AND wal_status <> 'lost',
     'holdsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
     FROM pg_get_replication_slots() WHERE NOT active),
-  'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE slot_type = 'logical' AND NOT temporary),
+  'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() slot WHERE slot_type = 'logical' AND NOT temporary AND ${IS_VALID}),
   'archiveMode', current_setting('archive_mode'),
   'failedFile', (pg_stat_get_archiver()).last_failed_wal,
   'settingsError', CASE WHEN NOT pg_is_in_recovery() THEN (

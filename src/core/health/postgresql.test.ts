@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
-import { planProcedure } from '../../planning/procedures/procedure.ts';
 import { instant } from '../base/time.ts';
 import { rehearseLoss } from '../healing/node-losses.ts';
 import { withoutDatabaseRecords } from '../rehearsal/agent-attributes.ts';
@@ -93,12 +92,6 @@ test('the forecast of a failover counts only on the recorded standby, but not af
   assert.equal(failsOver(startWithReportingNode(' standby=n3')), false);
   assert.equal(failsOver(startWithReportingNode('')), false);
   assert.equal(failsOver(withoutDatabaseRecords(startWithReportingNode(' standby=n3'))), true);
-});
-
-test('the plan of a switchover names the logical slots that stay behind', () => {
-  const { cib } = startWithReportingNode(' standby=n2');
-  const { notes } = planProcedure({ cib, now }, { kind: 'switchover', resource: 'shop', node: 'n2' });
-  assert.match(notes.join(), /slots of shop stay behind on n1.*: feed/);
 });
 
 test('the rows of the database have the state of each copy', () =>

@@ -11,7 +11,8 @@ import {
   nameAttributes,
   parseState,
 } from '../postgresql/attributes.ts';
-import { listRecordedNodes, readRecord } from '../postgresql/record.ts';
+import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
+import { findRecord, listRecordedNodes, readRecord } from '../postgresql/record.ts';
 import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -146,6 +147,25 @@ const identifyArchive = (id: string, cause: string): Pick<Judgement, 'cause' | '
   weakness: { id: `database-copy ${cause} ${id}`, subjects: [id] },
 });
 
+/** Only the synchronous standby takes over. */
+function noteSlots(
+  id: string,
+  node: string,
+  slots: readonly HeldSlot[],
+  standby: string | undefined,
+): Judgement | undefined {
+  const lost = slots.filter(
+    ({ copies }) => copies === undefined || (standby !== undefined && !copies.includes(standby)),
+  );
+  if (lost.length === 0) return undefined;
+
+  return {
+    severity: 'note',
+    text: `A failover of ${id} would leave logical slots behind on ${node}: ${lost.map(({ name }) => name).join(', ')}`,
+    details: 'Their consumers would miss changes, and need new slots.',
+  };
+}
+
 function judgeWal(id: string, node: string, value: string): Judgement {
   const { condition, details } = parseState(value);
   switch (condition) {
@@ -178,12 +198,6 @@ function judgeWal(id: string, node: string, value: string): Judgement {
         text: `A restore of ${id} can follow the wrong timeline (${node}): ${details}`,
         details: adviseOnFork(id),
       };
-    case 'held':
-      return {
-        severity: 'note',
-        text: `A failover of ${id} would leave logical slots behind on ${node}: ${details}`,
-        details: 'Their consumers would miss changes, and need new slots.',
-      };
     default:
       return { severity: 'attention', cause: 'slots', text: `${id} on ${node}: ${details}` };
   }
@@ -214,6 +228,7 @@ function judgeRestore({ cib }: ClusterStatus, id: string): Judgement | undefined
 export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] =>
   listDatabases(status).flatMap(({ id, server, instances }) => {
     const { archive, archiver, slots } = nameAttributes(server);
+    const standby = findRecord(status, server)?.standby;
     const copies = listCopies(instances);
     const ofCopies = copies.flatMap(({ node, state, kept }) =>
       [judgeState(id, node, state), kept === undefined ? undefined : noteKeptFolder(id, node, kept)].map(
@@ -227,7 +242,12 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
         const keys = copies.some(({ node }) => node === name) ? [archive, archiver, slots] : [archive];
         return keys
           .flatMap(key => attributes.get(key) ?? [])
-          .map(value => ({ ...judgeWal(id, name, value), nodes: [name] }));
+          .flatMap(value => {
+            const held = parseHeldSlots(value);
+            const judgement =
+              held.length > 0 ? noteSlots(id, name, held, standby) : judgeWal(id, name, value);
+            return judgement === undefined ? [] : { ...judgement, nodes: [name] };
+          });
       });
     return [judgeRestore(status, id), ...ofCopies, ...deferHoles(ofWal)].flatMap(judgement =>
       judgement === undefined
@@ -248,18 +268,6 @@ export const listStalledDatabases = (status: ClusterStatus): readonly string[] =
 /** A copy reports only the worst fault of the archive, so a hole can last behind these. */
 export const listDamagedArchives = (status: ClusterStatus): readonly string[] =>
   listDatabasesWith(status, ['archive-fork', 'archive-loss']);
-
-/** The logical slots that a move of these services leaves behind, for its plan. */
-export const describeSlotsLeftBehind = (status: ClusterStatus, moved: readonly string[]): readonly string[] =>
-  listDatabases(status)
-    .filter(({ id }) => moved.includes(id))
-    .flatMap(({ id, server }) =>
-      status.nodes.flatMap(({ name, attributes }) => {
-        const { condition, details } = parseState(attributes.get(nameAttributes(server).slots) ?? '');
-        if (condition !== 'held') return [];
-        return `logical slots of ${id} stay behind on ${name}, so their consumers miss changes: ${details}`;
-      }),
-    );
 
 /** The promotion scores that the agent withdraws when its primary is lost: only a node in the record takes over. */
 export const listWithdrawnScores = (status: ClusterStatus) =>

@@ -19,7 +19,11 @@ import { withInterruption } from './interruption.ts';
 
 export const PLAN_OPTION = { plan: { type: 'boolean' } } as const;
 export const WAIT_OPTIONS = { ...PLAN_OPTION, timeout: { type: 'string' } } as const;
-export const MOVE_OPTIONS = { ...WAIT_OPTIONS, watch: { type: 'string' } } as const;
+export const MOVE_OPTIONS = {
+  ...WAIT_OPTIONS,
+  watch: { type: 'string' },
+  'may-lose': { type: 'string', multiple: true },
+} as const;
 export const MAY_STOP_OPTION = { 'may-stop': { type: 'string', multiple: true } } as const;
 
 export function parseTimeout(text: string | undefined): number | Failure {

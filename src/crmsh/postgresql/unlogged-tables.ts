@@ -39,18 +39,20 @@ function warnOfTables(session: Session, { id, facts }: AuditedPrimary): boolean 
   return text !== undefined;
 }
 
+async function checkNoRows(session: Session, primary: AuditedPrimary): Promise<boolean> {
+  const pass = (refusal: Failure | undefined): boolean =>
+    refusal === undefined || session.error(refusal.message);
+  if (!isExpectedFailure(primary.facts)) return pass(refuseUnloggedRows(primary.facts));
+  return withClient(session, async client => pass(await checkReportedTables(client, primary)));
+}
+
 /** Returns whether the restart may go on. */
 export async function checkTablesForRestart(
   session: Session,
   primary: AuditedPrimary,
   { mayEmpty }: { readonly mayEmpty: boolean },
 ): Promise<boolean> {
-  if (!mayEmpty) {
-    const refusal = isExpectedFailure(primary.facts)
-      ? await withClient(session, client => checkReportedTables(client, primary))
-      : refuseUnloggedRows(primary.facts);
-    if (refusal) return session.error(refusal.message);
-  }
+  if (!mayEmpty && !(await checkNoRows(session, primary))) return false;
 
   warnOfTables(session, primary);
   return true;

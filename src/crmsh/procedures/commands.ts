@@ -17,6 +17,9 @@ const WATCH_HELP = '--watch TIME     how long a moved service must run before it
 const MAY_STOP_HELP =
   '--may-stop RSC   accept that this service stops while the node is empty; can be repeated';
 
+const MAY_LOSE_HELP =
+  '--may-lose SLOT  accept that this logical slot of PostgreSQL stays behind; can be repeated';
+
 const CHANGES: Command = {
   ...PROCEDURE,
   disturbsProcedures: false,
@@ -37,11 +40,12 @@ value, nothing is changed. On a terminal, the command shows its plan and asks.`,
 
 const SWITCHOVER: Command = {
   ...PROCEDURE,
-  usage: 'RSC [NODE] [--watch TIME] [--timeout TIME] [--plan]',
+  usage: 'RSC [NODE] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan]',
   summary: 'move a service or a primary, wait until it runs there, and print its downtime',
   help: `Without NODE, the cluster chooses. The command refuses a replica that is not ready, and a move that would stop another
 service. It leaves no constraint, unless the service would move back without one.
 
+${MAY_LOSE_HELP}
 ${WATCH_HELP}
 ${TIMEOUT_HELP}
 
@@ -52,12 +56,13 @@ ${STATUS_HELP}`,
 
 const DRAIN: Command = {
   ...PROCEDURE,
-  usage: 'NODE [--may-stop RSC] [--watch TIME] [--timeout TIME] [--plan]',
+  usage: 'NODE [--may-stop RSC] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan]',
   summary: 'move the primaries off a node, put it into standby, and wait until it is empty',
   help: `The command refuses if the node has the last healthy copy of a service, or if the others would have no quorum without it.
 "node online" ends the standby.
 
 ${MAY_STOP_HELP}
+${MAY_LOSE_HELP}
 ${WATCH_HELP}
 ${TIMEOUT_HELP}
 
@@ -69,13 +74,14 @@ ${STATUS_HELP}`,
 const ROLL: Command = {
   ...PROCEDURE,
   usage:
-    '[COMMAND] [--reboot] [-N NODE …] [--may-stop RSC] [--watch TIME] [--timeout TIME] [--plan] | --wait | --abort',
+    '[COMMAND] [--reboot] [-N NODE …] [--may-stop RSC] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan] | --wait | --abort',
   summary: 'for one host after the other: drain it, run a command, reboot it, and wait until all is healthy',
   help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal.
 
 --reboot         reboot each host after the command
 -N, --node NODE  only these hosts (default: all); the roll chooses their order
 ${MAY_STOP_HELP}
+${MAY_LOSE_HELP}
 --watch TIME     how long the services must run on a finished host before the next one is changed (default: 30s)
 --timeout TIME   the longest time for each step (default: 30min)
 --wait           follow the roll that is running, and return its exit status; 0 if none is unfinished
@@ -84,7 +90,17 @@ ${MAY_STOP_HELP}
 
 ${STATUS_HELP} With 3, this host is about to reboot, and another one continues the roll.`,
   run: async (session, { words }) => (await import('./roll.ts')).rollCluster(session, words.slice(1)),
-  complete: () => ['--reboot', '--node', '--may-stop', '--watch', '--timeout', '--plan', '--wait', '--abort'],
+  complete: () => [
+    '--reboot',
+    '--node',
+    '--may-stop',
+    '--may-lose',
+    '--watch',
+    '--timeout',
+    '--plan',
+    '--wait',
+    '--abort',
+  ],
 };
 
 const BACKUP: Command = {

@@ -1,9 +1,10 @@
 /** `resource switchover` and `node drain`. */
 
-import { runProcedure } from '../../client/procedure.ts';
+import { type ProcedureClient, runProcedure } from '../../client/procedure.ts';
 import { listRunningDatabases } from '../../client/standby-trial.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { createSlotRenewal } from '../../planning/procedures/logical-slots.ts';
 import { planProcedure } from '../../planning/procedures/procedure.ts';
 import { hasUnreadyNode } from '../../planning/procedures/readiness.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
@@ -30,7 +31,13 @@ export async function switchOver(session: Session, words: readonly string[]): Pr
   if (resource === undefined || others.length > 0) return session.error('usage: switchover RSC [NODE]');
   return carryOut(
     session,
-    { kind: 'switchover', resource, node, isForced: session.options.force },
+    {
+      kind: 'switchover',
+      resource,
+      node,
+      isForced: session.options.force,
+      mayLose: parsed.values['may-lose'],
+    },
     parsed.values,
   );
 }
@@ -40,27 +47,25 @@ export async function drainNode(session: Session, words: readonly string[]): Pro
   if (parsed === undefined) return false;
   const [node, ...others] = parsed.positionals;
   if (node === undefined || others.length > 0) return session.error('usage: drain NODE');
-  return carryOut(session, { kind: 'drain', node, mayStop: parsed.values['may-stop'] }, parsed.values);
+  const { 'may-stop': mayStop, 'may-lose': mayLose } = parsed.values;
+  return carryOut(session, { kind: 'drain', node, mayStop, mayLose }, parsed.values);
 }
 
-/** PostgreSQL replicates no unlogged table, so no move could keep their rows. */
-async function nameTablesOfMove(
-  session: Session,
-  input: ScheduleInput,
-  request: ProcedureRequest,
-): Promise<void> {
+/** The ids of the databases whose primary the request names. */
+function listMovedDatabases(input: ScheduleInput, request: ProcedureRequest): readonly string[] {
   const status = readClusterStatus(input);
   const ids = request.kind === 'switchover' ? [request.resource] : status.resources.map(({ id }) => id);
-  const moved = listRunningDatabases(status, ids).filter(({ primary }) =>
-    request.kind === 'switchover' ? primary !== request.node : primary === request.node,
-  );
-  if (moved.length === 0) return;
+  return listRunningDatabases(status, ids)
+    .filter(({ primary }) =>
+      request.kind === 'switchover' ? primary !== request.node : primary === request.node,
+    )
+    .map(({ id }) => id);
+}
 
-  const { nameUnloggedTables } = await import('../postgresql/unlogged-tables.ts');
-  await nameUnloggedTables(
-    session,
-    moved.map(({ id }) => id),
-  );
+/** Without the permission to request a monitor, the report of the last one counts. */
+async function renewSlots(client: ProcedureClient, databases: readonly string[]): Promise<void> {
+  const renewal = databases.length === 0 ? undefined : createSlotRenewal(await client.readInput(), databases);
+  if (renewal !== undefined) await client.request(renewal);
 }
 
 async function carryOut(
@@ -76,10 +81,14 @@ async function carryOut(
     const request =
       given.kind === 'drain' ? { ...given, keepsQuorum: (await queryVotes(session))(given.node) } : given;
     const input = await client.readInput();
-    await nameTablesOfMove(session, input, request);
+    const databases = listMovedDatabases(input, request);
+    // PostgreSQL replicates no unlogged table, so no move could keep their rows.
+    if (databases.length > 0)
+      await (await import('../postgresql/unlogged-tables.ts')).nameUnloggedTables(session, databases);
     if (!options.plan) {
       const warnings = hasUnreadyNode(readClusterStatus(input)) ? planProcedure(input, request).warnings : [];
       if (!(await confirmTargets(session, warnings))) return false;
+      await renewSlots(client, databases);
       return reportResult(session, await runProcedure(client, request, { timeoutMs, watchMs }));
     }
     const { refusals, steps, notes, warnings, plan } = planProcedure(input, request, {

@@ -151,11 +151,19 @@ async function runCommand({ client, hosts, options }: RollContext, node: string)
   return { kind: status === UNKNOWN_STATUS ? 'unknown' : 'failed', lines };
 }
 
-const formatHandover = ({ first, timeoutMs, watchMs, mayStop, command }: RollGoal): readonly string[] => [
+const formatHandover = ({
+  first,
+  timeoutMs,
+  watchMs,
+  mayStop,
+  mayLose = [],
+  command,
+}: RollGoal): readonly string[] => [
   `--from=${formatRunner(first.runner)}`,
   `--timeout=${timeoutMs}ms`,
   '--reboot',
   `--watch=${watchMs}ms`,
   ...mayStop.map(id => `--may-stop=${id}`),
+  ...mayLose.map(slot => `--may-lose=${slot}`),
   ...(command === undefined ? [] : ['--', command]),
 ];

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
 import { createMarkDeletion } from '../../client/procedure-mark.ts';
-import { INTERRUPTED, runSteps } from '../../client/procedure-runner.ts';
+import { INTERRUPTED, type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { formatSeconds } from '../../core/base/duration-text.ts';
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
@@ -22,7 +22,8 @@ import {
   describeUnmeasuredWrites,
   listServices,
 } from '../../planning/procedures/copies.ts';
-import { done, stop } from '../../planning/procedures/decision.ts';
+import { done, OK, stop } from '../../planning/procedures/decision.ts';
+import { describeSlotWait, requireSlots } from '../../planning/procedures/logical-slots.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import {
   listObstacles,
@@ -92,6 +93,7 @@ export async function rollCluster(session: Session, words: readonly string[]): P
     command,
     reboots: values.reboot === true,
     mayStop: values['may-stop'] ?? [],
+    mayLose: values['may-lose'],
     timeoutMs,
     watchMs,
   };
@@ -161,8 +163,28 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
       return reportResult(session, { outcome: 'refused', lines: plan.refusals });
     if (start.plan) return printRollPlan(context, plan);
     if (!(await confirmTargets(session, listWarnings(plan.turns)))) return false;
+    const refusal = saved === undefined ? await awaitSlots(context, progress, plan) : undefined;
+    if (refusal !== undefined) return reportResult(session, refusal);
   }
   return carryOut(context, input, progress, { saved, isHandover: start.from !== undefined });
+}
+
+/** The primaries move last, so a roll would otherwise stop at their slots after it has changed the other hosts. */
+async function awaitSlots(
+  context: RollContext,
+  progress: Progress,
+  first: RollPlan,
+): Promise<RunResult | undefined> {
+  const listSlots = ({ turns }: RollPlan) => turns.flatMap(({ slots }) => slots);
+  if (describeSlotWait(listSlots(first)) === undefined) return undefined;
+
+  const result = await runSteps(context.client, {
+    observe: async () => createRollPlan(context, await context.client.readInput(), progress),
+    decide: (plan, past) =>
+      plan.refusals.length > 0 ? stop(...plan.refusals) : (requireSlots(listSlots(plan), past) ?? done()),
+    perform: async () => OK,
+  });
+  return result.outcome === 'done' ? undefined : result;
 }
 
 const listWarnings = (turns: RollPlan['turns']): readonly string[] => [
@@ -252,7 +274,7 @@ async function createProgress(
 }
 
 async function createRollPlan(
-  { session, options: { mayStop } }: RollContext,
+  { session, options: { mayStop, mayLose } }: RollContext,
   input: ScheduleInput,
   { nodes, position, standbyNodes }: Progress,
 ): Promise<RollPlan> {
@@ -263,6 +285,7 @@ async function createRollPlan(
         kind: 'drain',
         node,
         mayStop,
+        mayLose,
         keepsQuorum: keepsQuorum(node),
         finishedNodes: nodes.slice(0, i),
       }) as const,

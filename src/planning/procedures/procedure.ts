@@ -3,10 +3,10 @@
  * repetition replaces. So a procedure that was killed needs no record of its progress.
  */
 
-import { describeSlotsLeftBehind } from '../../core/health/postgresql.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { createWrite } from '../change.ts';
 import { createFailedPlan, createPlan, type Plan } from '../plan.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
@@ -15,10 +15,11 @@ import { describeLastReplicas, listServices, nameService } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
 import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
+import { describeLeftSlot, type LeftSlot, listLeftSlots, requireSlots } from './logical-slots.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
 import { warnAboutArrivals } from './serving.ts';
-import { applyStage, isHoldOf, type Procedure, type ProcedureRequest, type Stage } from './stage.ts';
+import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
 import { listArrivals, MOVE_WATCH_MS, requireWatch } from './watch.ts';
 
@@ -82,12 +83,15 @@ function decideWhenIdle(
     const problems =
       request.kind === 'drain' && position > 0 ? checkStandby(input, status, request, stage) : [];
     if (problems.length > 0) return stop(...problems);
+    const slots = listLeftSlots(input, status, procedure, stage);
+    const hold = requireSlots(slots, past);
+    if (hold !== undefined) return hold;
     const takenNode = status.nodeByName.get(stage.standbyNode ?? '')?.standby ? undefined : stage.standbyNode;
     return act({
       kind: 'write',
       request: createWrite(input.cib, applyStage(input.cib, prefix, stage)),
       procedure: { ...procedure, position: position + 1, takenNode },
-      text: [stage.text, ...listSlotWarnings(status, stage)].join('\n  '),
+      text: [stage.text, ...slots.map(describeLeftSlot)].join('\n  '),
     });
   }
   // A roll watches its finished nodes itself, and for longer.
@@ -118,12 +122,6 @@ function decideEnd(
     act({ kind: 'write', request: write, procedure: { ...procedure, isEnding: true } })
   );
 }
-
-const listSlotWarnings = (status: ClusterStatus, { arrivals }: Stage): readonly string[] =>
-  describeSlotsLeftBehind(
-    status,
-    arrivals.map(({ id }) => id),
-  );
 
 /** The aims of the last stage that the idle cluster has not reached. */
 function listMisses(
@@ -209,6 +207,8 @@ export interface ProcedurePlan {
   readonly notes: readonly string[];
   /** About nodes that are not ready for a service that would move there. */
   readonly warnings: readonly string[];
+  /** The logical slots of which the next primary has no copy now. */
+  readonly slots: readonly LeftSlot[];
   /** The actions of all stages. The differences are those that stay. */
   readonly plan: Plan;
 }
@@ -225,18 +225,24 @@ export function planProcedure(
   let current = { ...input, cib: lookAhead(input, input.cib).status.cib };
   const present = schedule(current);
   const begun = beginProcedure(current, present, request);
-  if ('refusals' in begun) {
+  const refuse = (refusals: readonly string[]) => {
     const plan = createFailedPlan(input.cib, []);
-    return { refusals: begun.refusals, steps: [], notes: [], warnings: [], plan, result: input };
-  }
+    return { refusals, steps: [], notes: [], warnings: [], slots: [], plan, result: input };
+  };
+  if ('refusals' in begun) return refuse(begun.refusals);
   const { procedure } = begun;
   const start = current;
+  const slots: LeftSlot[] = [];
   const plans = procedure.stages.map(stage => {
+    slots.push(...listLeftSlots(current, readClusterStatus(current), procedure, stage));
     const changed = applyStage(current.cib, procedure.prefix, stage);
     const plan = createPlan(current, changed, { durations });
     current = { ...current, cib: lookAhead(current, changed).status.cib };
     return plan;
   });
+  const lost = slots.filter(({ fate }) => fate === 'lost');
+  if (lost.length > 0) return refuse(lost.map(describeLeftSlot));
+
   const { status } = schedule(current);
   const warnings = describeUnreadyTargets(observed ?? present.status, {
     before: present.status,
@@ -251,8 +257,15 @@ export function planProcedure(
     ? [...lines, 'if the agents then change their scores in favour of the new primary, no constraint stays']
     : lines;
   const steps = procedure.stages.map(({ text }) => text);
-  const slots = procedure.stages.flatMap(stage => listSlotWarnings(present.status, stage));
-  return { refusals: [], steps, notes: [...notes, ...slots], warnings, plan, result: { ...current, cib } };
+  return {
+    refusals: [],
+    steps,
+    notes: [...notes, ...slots.map(describeLeftSlot)],
+    warnings,
+    slots,
+    plan,
+    result: { ...current, cib },
+  };
 }
 
 function appendPlan(first: Plan, second: Plan): Plan {

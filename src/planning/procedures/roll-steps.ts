@@ -56,6 +56,7 @@ export interface RollOptions {
   readonly command: string | undefined;
   readonly reboots: boolean;
   readonly mayStop: readonly string[];
+  readonly mayLose?: readonly string[] | undefined;
   readonly timeoutMs: number;
   /** How long the services must run on the finished hosts before the next one is touched. */
   readonly watchMs: number;
@@ -213,7 +214,7 @@ function decideDrain(turn: Turn): Next {
     requireSpareHost(turn) ??
     (online && !standby ? requireHealth(turn) : undefined) ??
     requireProof(turn) ??
-    act({ kind: 'drain', node, mayStop: goal.mayStop, keepsQuorum, finishedNodes })
+    act({ kind: 'drain', node, mayStop: goal.mayStop, mayLose: goal.mayLose, keepsQuorum, finishedNodes })
   );
 }
 

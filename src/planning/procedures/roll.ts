@@ -14,6 +14,7 @@ import { attribute, child, idOf, walk, type XmlElement } from '../../core/xml/el
 import { createPlan, type Plan } from '../plan.ts';
 import { findService, listServices, type Service } from './copies.ts';
 import { createRollHolds, isTemporaryObject, listLocations, replaceLocations } from './holds.ts';
+import type { LeftSlot } from './logical-slots.ts';
 import { lookAhead } from './outlook.ts';
 import { planProcedure } from './procedure.ts';
 import { type DrainRequest, setStandby } from './stage.ts';
@@ -103,6 +104,7 @@ export interface RollPlan {
     readonly node: string;
     readonly steps: readonly string[];
     readonly warnings: readonly string[];
+    readonly slots: readonly LeftSlot[];
   }[];
   /** The sentences on the services that move at the end, when their constraints are deleted. */
   readonly returns: readonly string[];
@@ -133,13 +135,14 @@ export function planRoll(
       steps,
       notes: [, ...cautions],
       warnings,
+      slots,
       plan,
       result,
     } = planProcedure(current, request, { durations, observed });
     if (refusals.length > 0) return { refusals, turns, returns: [], plans };
     const { node } = request;
     const cib = standbyNodes.includes(node) ? result.cib : readmitNode(result, node);
-    turns.push({ node, steps: [...steps, ...cautions], warnings });
+    turns.push({ node, steps: [...steps, ...cautions], warnings, slots });
     hasCautions ||= cautions.length > 0;
     plans.push(plan, createPlan(result, cib, { durations }));
     current = { ...input, cib: lookAhead(result, cib).status.cib };

@@ -12,6 +12,8 @@ export interface SwitchoverRequest {
   readonly node?: string | undefined;
   /** The target may have a stray copy of a unit, which the start there then stops. */
   readonly isForced?: boolean;
+  /** Logical slots that may stay behind. */
+  readonly mayLose?: readonly string[] | undefined;
 }
 
 export interface DrainRequest {
@@ -19,6 +21,8 @@ export interface DrainRequest {
   readonly node: string;
   /** Resources that may lose their last copy. */
   readonly mayStop?: readonly string[] | undefined;
+  /** Logical slots that may stay behind. */
+  readonly mayLose?: readonly string[] | undefined;
   /** Whether the quorum stays, by Corosync's votes. Default: an estimate with one vote for each node. */
   readonly keepsQuorum?: boolean | undefined;
   /** In a roll: services go to these nodes if they can, and the constraints stay until its end. */

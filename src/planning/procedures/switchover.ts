@@ -51,7 +51,7 @@ export function beginSwitchover(
     const stray = request.isForced ? undefined : describeStrayCopy(present.status, service, node);
     if (isExpectedFailure(stages)) refusals.push(stages.message);
     else if (stray !== undefined) refusals.push(stray);
-    else return { request: { kind: 'switchover', resource: service.id, node }, prefix, stages };
+    else return { request: { ...request, resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };
 }

@@ -35,6 +35,11 @@ const PROCEDURE = z.strictObject({
 });
 
 const OPTIONS = COMMIT_OPTIONS.omit({ token: true, force: true });
+const MAY_LOSE = z
+  .string()
+  .max(10_000)
+  .optional()
+  .describe('Logical slots of PostgreSQL that may stay behind, with commas');
 const ID = z.strictObject({ id: NAME });
 
 /** They stand before the routes of the verbs, which have the same paths. */
@@ -48,10 +53,16 @@ export function createProcedureRoutes(): readonly Route[] {
       parameters: OPTIONS.extend({
         id: NAME,
         node: NAME.optional().describe('Default: the choice of the cluster'),
+        mayLose: MAY_LOSE,
       }),
       reply: PROCEDURE,
-      handle: (caller, { id, node, ...options }) =>
-        begin(caller, runs, { kind: 'switchover', resource: id, node }, options),
+      handle: (caller, { id, node, mayLose, ...options }) =>
+        begin(
+          caller,
+          runs,
+          { kind: 'switchover', resource: id, node, mayLose: mayLose?.split(',') },
+          options,
+        ),
     }),
     defineRoute({
       method: 'post',
@@ -64,10 +75,16 @@ export function createProcedureRoutes(): readonly Route[] {
           .max(10_000)
           .optional()
           .describe('Resources that may lose their last copy, with commas'),
+        mayLose: MAY_LOSE,
       }),
       reply: PROCEDURE,
-      handle: (caller, { name, mayStop, ...options }) =>
-        begin(caller, runs, { kind: 'drain', node: name, mayStop: mayStop?.split(',') }, options),
+      handle: (caller, { name, mayStop, mayLose, ...options }) =>
+        begin(
+          caller,
+          runs,
+          { kind: 'drain', node: name, mayStop: mayStop?.split(','), mayLose: mayLose?.split(',') },
+          options,
+        ),
     }),
     defineRoute({
       method: 'get',
