@@ -14,7 +14,7 @@ export interface ApplyRequest {
   readonly isCheck: boolean;
 }
 
-export interface ApplyOutcome extends Pick<Application, 'plan' | 'kept'> {
+export interface ApplyOutcome extends Pick<Application, 'plan' | 'kept' | 'notes' | 'setUps'> {
   /** Whether the configuration has been changed; for a check, whether it differs. */
   readonly changed: boolean;
   /** The risks that are not allowed. */
@@ -32,10 +32,10 @@ export async function applyFile(
   { prepare, allowed, isCheck }: ApplyRequest,
 ): Promise<ApplyOutcome> {
   for (let attempt = 1; ; attempt += 1) {
-    const { plan, kept, write, stops } = await prepare(await client.readInput());
+    const { plan, kept, notes, setUps, write, stops } = await prepare(await client.readInput());
     const refused = plan.risks.filter(({ kind }) => !allowed.includes(kind));
     const differs = plan.differences.length > 0;
-    const outcome = { changed: false, plan, kept, refused };
+    const outcome = { changed: false, plan, kept, notes, setUps, refused };
     if (plan.problems.length > 0) return outcome;
     if (isCheck) return { ...outcome, changed: differs };
     if (refused.length > 0 || write === undefined) return outcome;
@@ -50,3 +50,6 @@ export async function applyFile(
 
 export const listRefusedKinds = ({ refused }: ApplyOutcome): string =>
   [...new Set(refused.map(({ kind }) => kind))].join();
+
+export const describeMissingSetUp = (command: string): string =>
+  `a database of the file is not set up on the hosts, so it is left out with all that refer to it. Run this command, and apply the file again: ${command}`;

@@ -1,6 +1,12 @@
 /** `apply` makes the configuration match a file, and `export` writes such a file. */
 
-import { type ApplyOutcome, type ApplyRequest, applyFile, listRefusedKinds } from '../../client/apply.ts';
+import {
+  type ApplyOutcome,
+  type ApplyRequest,
+  applyFile,
+  describeMissingSetUp,
+  listRefusedKinds,
+} from '../../client/apply.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { formatList } from '../../core/base/text.ts';
 import { emptyCib } from '../../core/cib/empty.ts';
@@ -70,6 +76,9 @@ export async function runApply(session: Session, words: readonly string[]): Prom
   else if (outcome.plan.problems.length === 0) printOutcome(session, outcome, isCheck);
   if (!reportFindings(session, source, outcome.plan) || !reportRefusal(session, outcome, isCheck))
     return false;
+  for (const command of outcome.setUps) session.error(describeMissingSetUp(command));
+  if (outcome.setUps.length > 0) return false;
+
   if (check && outcome.changed) session.failureStatus = DIFFERENCE_STATUS;
   return isCheck ? !(check && outcome.changed) : waitIfRequested(session);
 }
@@ -115,7 +124,7 @@ async function prepare(
 async function checkOffline(session: Session, source: Source): Promise<boolean> {
   // Only a cluster has the hidden values.
   const text = source.text.replaceAll(HIDDEN_VALUE, 'hidden');
-  const file = { text, findProvider: createProviderLookup(session, { isOffline: true }) };
+  const file = { text, findProvider: createProviderLookup(session, { isOffline: true }), isOffline: true };
   const schema = await findSchema(session, file);
   if (schema !== NEWEST_SCHEMA)
     session.warn(
@@ -163,7 +172,7 @@ function reportRefusal(session: Session, outcome: ApplyOutcome, isCheck: boolean
 
 function printOutcome(
   session: Session,
-  { plan, kept, changed, failure, refused }: ApplyOutcome,
+  { plan, kept, notes, setUps, changed, failure, refused }: ApplyOutcome,
   isCheck: boolean,
 ): void {
   const printSection = (title: string, lines: readonly string[]) =>
@@ -174,10 +183,13 @@ function printOutcome(
   );
   if (plan.differences.length > 0) printPlan(session, plan);
   printSection('Not from the file, and kept', kept);
-  if (plan.differences.length === 0) session.writeLine('The configuration matches the file.');
+  for (const note of notes) session.info(note);
+
+  const subject = setUps.length === 0 ? 'file' : 'rest of the file';
+  if (plan.differences.length === 0) session.writeLine(`The configuration matches the ${subject}.`);
   else if (isCheck) session.writeLine('The cluster has not been changed.');
   else if (changed && failure === undefined && refused.length === 0)
-    session.writeLine('The file is applied.');
+    session.writeLine(`The ${subject} is applied.`);
 }
 
 export async function runExport(session: Session, file: string): Promise<boolean> {

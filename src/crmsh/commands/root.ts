@@ -101,6 +101,7 @@ export const ROOT_LEVEL: Level = {
       disturbsProcedures: true,
       isProcedure: true,
       help: `It deletes only objects and attributes that an earlier "apply" has set, and stops a resource before its deletion.
+A line "script RECIPE PARAMETER=VALUE …" stands for the statements of that recipe.
 --check    change nothing; exit with 0 for no difference, 2 for a difference, 1 for an error
 --offline  without a cluster: exit with 0 if the file is valid, and its services survive the loss of any node
 --json     print "changed" and the plan as JSON

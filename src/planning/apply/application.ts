@@ -15,6 +15,10 @@ export interface Application {
   readonly plan: Plan;
   /** Names the objects and values that the configuration has besides the file. */
   readonly kept: readonly string[];
+  /** The conditions and notes of the recipe lines that are new. */
+  readonly notes: readonly string[];
+  /** The commands for the databases of the file that the hosts do not have yet. The plan has the rest of the file. */
+  readonly setUps: readonly string[];
   /** Without a difference in the plan, it only changes the record. */
   readonly write: ClientRequest | undefined;
   /** These resources must stop before the write. */
@@ -26,7 +30,7 @@ export function planApplication(
   file: DeclaredFile,
   options: PlanOptions = {},
 ): Application & { readonly cib: XmlElement } {
-  const { cib, kept, ignored, ...merged } = mergeFile(input.cib, file);
+  const { cib, kept, ignored, notes, setUps, ...merged } = mergeFile(input.cib, file);
   const problems = [...merged.problems, ...listUnstoppable(input, cib)];
   const plan =
     problems.length > 0
@@ -37,6 +41,8 @@ export function planApplication(
   return {
     cib,
     kept,
+    notes,
+    setUps,
     plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
     write: createWrite(input.cib, cib),
     stops: plan.problems.length > 0 ? undefined : planStops(input, cib),

@@ -1,6 +1,5 @@
 /** The limits of a file for `apply` and `configure load`. The merge and the plan of a larger one would exhaust the memory of a small host. */
 
-import type { ParsedStatement } from '../../core/crm-language/parse/parse-configuration.ts';
 import { parseConfiguration } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 
@@ -27,7 +26,9 @@ export function findSizeProblem(text: string): SyntaxProblem | undefined {
   return undefined;
 }
 
-export function checkStatementCount(statements: readonly ParsedStatement[]): readonly SyntaxProblem[] {
+export function checkStatementCount(
+  statements: readonly { readonly line: number }[],
+): readonly SyntaxProblem[] {
   const line = statements[MAX_FILE_STATEMENTS]?.line;
   return line === undefined ? [] : [{ line, message: describeExcess(`${MAX_FILE_STATEMENTS} statements`) }];
 }

@@ -47,7 +47,7 @@ import { type Declaration, type DeclaredFile, readDeclaration } from './read-fil
 import { type ApplyRecord, readApplyRecord, withApplyRecord } from './record.ts';
 import { isStoredSecret, keepStoredSecrets } from './stored-secrets.ts';
 
-interface MergedFile {
+interface MergedFile extends Pick<Declaration, 'notes' | 'setUps'> {
   /** With the new record. With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
@@ -65,9 +65,18 @@ interface Merge {
   readonly isModern: boolean;
 }
 
+const refuseFile = (cib: XmlElement, problems: readonly ChangeProblem[]): MergedFile => ({
+  cib,
+  problems,
+  kept: [],
+  ignored: [],
+  notes: [],
+  setUps: [],
+});
+
 export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
   const read = readDeclaration(cib, declared);
-  if ('problems' in read) return { cib, problems: read.problems, kept: [], ignored: [] };
+  if ('problems' in read) return refuseFile(cib, read.problems);
   const [table, record] = [new ObjectTable(cib), readApplyRecord(cib)];
   const file = { ...read, objects: read.objects.map(object => nameOptions(cib, table, object)) };
   const merge = {
@@ -77,7 +86,11 @@ export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
     members: new Set(file.objects.flatMap(getMemberIds)),
     isModern: hasModernSchema(cib),
   };
-  const newRecord = new Map(file.objects.map(object => [getObjectKey(object), listRecordedPaths(object)]));
+  const newRecord = new Map([
+    // An object that waits for the set-up of a database is still in the file.
+    ...[...record].filter(([key]) => file.postponedIds.has(key)),
+    ...file.objects.map(object => [getObjectKey(object), listRecordedPaths(object)] as const),
+  ]);
   const dropped = [...record.keys()].flatMap(key => (newRecord.has(key) ? [] : (table.get(key) ?? [])));
   for (const object of dropped) dropObject(merge, object);
   const ignored = [...file.ignored];
@@ -88,9 +101,16 @@ export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
   }
   alignOtherSets(table, read.objects);
   const problems = dropped.flatMap(object => releaseReferences(table, object));
-  if (problems.length > 0) return { cib, problems, kept: [], ignored: [] };
-  const merged = reuseEqualBranches(cib, withApplyRecord(table.toCib(), newRecord));
-  return { cib: merged, problems, kept: listKept(merged, newRecord), ignored };
+  if (problems.length > 0) return refuseFile(cib, problems);
+  const merged = reuseEqualBranches(cib, withApplyRecord(table.toCib(), newRecord, file.recipes));
+  return {
+    cib: merged,
+    problems,
+    kept: listKept(merged, newRecord),
+    ignored,
+    notes: file.notes,
+    setUps: file.setUps,
+  };
 }
 
 function nameOptions(cib: XmlElement, table: ObjectTable, object: CrmObject): CrmObject {

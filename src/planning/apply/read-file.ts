@@ -13,11 +13,8 @@ import {
   type ObjectKind,
 } from '../../core/crm-language/objects.ts';
 import { hasModernSchema } from '../../core/crm-language/parse/modernize.ts';
-import {
-  type ParsedStatement,
-  parseConfiguration,
-} from '../../core/crm-language/parse/parse-configuration.ts';
-import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
+import { type ParsedStatement, parseStatements } from '../../core/crm-language/parse/parse-configuration.ts';
+import { type SyntaxProblem, splitStatements } from '../../core/crm-language/parse/statement.ts';
 import { keepUsualProvider, type ProviderLookup } from '../../core/crm-language/providers.ts';
 import { mapElements } from '../../core/crm-language/references.ts';
 import {
@@ -31,6 +28,7 @@ import {
 import { type ChangeProblem, describeSyntaxProblem, getConfiguration, withConfiguration } from '../change.ts';
 import { hasNodeStates } from '../paper-start.ts';
 import { isTemporaryObject } from '../procedures/holds.ts';
+import { type ExpandedFile, expandRecipes } from './expand-recipes.ts';
 import { checkStatementCount, findSizeProblem } from './file-size.ts';
 import {
   describePath,
@@ -43,13 +41,16 @@ import {
   listParts,
   toSpot,
 } from './parts.ts';
+import { isRecipeLine } from './recipe-line.ts';
 
 export interface DeclaredFile {
   readonly text: string;
   readonly findProvider?: ProviderLookup;
+  /** The file is only checked, without a cluster. */
+  readonly isOffline?: boolean;
 }
 
-export interface Declaration {
+export interface Declaration extends Omit<ExpandedFile, 'statements' | 'problems'> {
   /** With the present values for hidden ones, and without comments and notes. */
   readonly objects: readonly CrmObject[];
   /** The ids that the file itself gives. */
@@ -66,10 +67,10 @@ export function readDeclaration(
   const excess = findSizeProblem(file.text);
   if (excess !== undefined) return { problems: [excess] };
   const table = new ObjectTable(dropRestartRequests(cib));
-  const parsed = parseFile(table, file);
-  const statements = nameSets(table, parsed.statements);
+  const { statements: parsed, problems: syntaxProblems, ...expansion } = parseFile(cib, table, file);
+  const statements = nameSets(table, parsed);
   const problems = [
-    ...parsed.problems,
+    ...syntaxProblems,
     ...checkStatementCount(statements),
     ...checkSubjects(cib, table, statements),
   ];
@@ -77,7 +78,8 @@ export function readDeclaration(
     problems.push(...applyToTable(table, statements, { method: 'edit', isModern: hasModernSchema(cib) }));
   if (problems.length > 0) return { problems: problems.map(describeSyntaxProblem) };
   // A failed template or export leaves an empty file.
-  if (statements.length === 0) return { problems: [{ message: 'the file has no statement' }] };
+  if (statements.length + expansion.setUps.length === 0)
+    return { problems: [{ message: 'the file has no statement' }] };
   // Only a CIB resolves the references to the sets and rules of other objects.
   const loaded = table.toCib();
   const resolved = new ObjectTable(loaded);
@@ -101,6 +103,7 @@ export function readDeclaration(
     if (hasParts(element) || !isAttributeSet(object.kind)) objects.push({ ...object, element });
   }
   return {
+    ...expansion,
     objects,
     givenIds: new Set(statements.flatMap(({ element }) => listIds(element))),
     referencedIds,
@@ -120,18 +123,34 @@ const dropRestartRequests = (cib: XmlElement): XmlElement =>
     ),
   );
 
-/** A fencing topology without a target is for all nodes, also for those that the file adds. */
 function parseFile(
+  cib: XmlElement,
   table: ObjectTable,
-  { text, findProvider }: DeclaredFile,
-): ReturnType<typeof parseConfiguration> {
+  { text, findProvider, isOffline = false }: DeclaredFile,
+): ExpandedFile {
+  const split = splitStatements(text);
+  const { lines = [], others = [] } = Object.groupBy(split.statements, statement =>
+    isRecipeLine(statement) ? 'lines' : 'others',
+  );
+  const { statements, problems } = parseForNodes(table, { ...split, statements: others }, findProvider);
+  const excess = checkStatementCount(lines);
+  const expanded = expandRecipes(cib, { lines: excess.length > 0 ? [] : lines, statements, isOffline });
+  return { ...expanded, problems: [...problems, ...excess, ...expanded.problems] };
+}
+
+/** A fencing topology without a target is for all nodes, also for those that the file adds. */
+function parseForNodes(
+  table: ObjectTable,
+  split: ReturnType<typeof splitStatements>,
+  findProvider: ProviderLookup | undefined,
+): ReturnType<typeof parseStatements> {
   const nodes = table.listOfKind('node').map(({ id }) => id);
   const context = { findProvider: keepUsualProvider(id => table.get(id), findProvider) };
-  const parsed = parseConfiguration(text, { nodes, ...context });
+  const parsed = parseStatements(split, { nodes, ...context });
   const added = parsed.statements
     .flatMap(({ element }) => attribute(element, 'uname') ?? [])
     .filter(name => !nodes.includes(name));
-  return added.length === 0 ? parsed : parseConfiguration(text, { nodes: [...nodes, ...added], ...context });
+  return added.length === 0 ? parsed : parseStatements(split, { nodes: [...nodes, ...added], ...context });
 }
 
 function checkSubjects(

@@ -1,7 +1,7 @@
 /** `crm apply` and `crm export`. */
 
 import { z } from 'zod';
-import { type ApplyOutcome, applyFile, listRefusedKinds } from '../../client/apply.ts';
+import { type ApplyOutcome, applyFile, describeMissingSetUp, listRefusedKinds } from '../../client/apply.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { Application } from '../../planning/apply/application.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
@@ -32,6 +32,10 @@ export const APPLY_ROUTES = [
     reply: COMMIT.omit({ isCommitted: true }).extend({
       changed: z.boolean().describe('With ?plan: whether the file differs'),
       kept: NAMES.describe('What the configuration has besides the file'),
+      notes: NAMES.describe('The conditions and notes of the recipe lines that are new'),
+      setUps: NAMES.describe(
+        'The commands for the databases that the hosts lack. Without ?plan, the rest is applied, with the status 409',
+      ),
       refused: PLAN.shape.risks.describe(
         'The risks that are not allowed. Without ?plan, they give the status 409',
       ),
@@ -82,5 +86,9 @@ async function applyText(
   await recordCommit(caller, { plan: outcome.plan, steps: [], reason: options.reason });
   // The notification of the write arrives before this reply, so the next request sees the change.
   await caller.cluster.readLocalNode();
+  if (outcome.setUps.length > 0) {
+    const problems = outcome.setUps.map(command => ({ message: describeMissingSetUp(command) }));
+    throw new ApiError(409, 'failed', 'Only a part of the file is applied', problems);
+  }
   return outcome;
 }

@@ -72,8 +72,13 @@ export const STATEMENT_KEYWORDS: readonly string[] = Object.keys(PARSERS);
 const MAX_PROBLEMS = 50;
 
 /** Parses a text in crm syntax. An invalid statement becomes a problem and does not affect the others. */
-export function parseConfiguration(text: string, context: ParseContext): ParseResult {
-  const split = splitStatements(text);
+export const parseConfiguration = (text: string, context: ParseContext): ParseResult =>
+  parseStatements(splitStatements(text), context);
+
+export function parseStatements(
+  split: ReturnType<typeof splitStatements>,
+  context: ParseContext,
+): ParseResult {
   const parsedStatements: ParsedStatement[] = [];
   const problems = [...split.problems];
   for (const statement of split.statements) {
