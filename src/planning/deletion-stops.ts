@@ -62,12 +62,12 @@ function selectDueStops(
 }
 
 /** The actions until the cluster is at rest, each with its primitive or bundle. */
-function listActions(input: ScheduleInput, findOwner: (resource: string) => string | undefined) {
+export function listActions(input: ScheduleInput, findOwner: (resource: string) => string | undefined) {
   return settle(input)
     .transitions.flatMap(transition => listPlannedActions(transition).filter(isChanging))
     .flatMap(({ resource, operation, node }) => {
       const owner = findOwner(resource);
-      return owner === undefined ? [] : { owner, node, text: `${owner} ${operation} ${node}` };
+      return owner === undefined ? [] : { owner, operation, node, text: `${owner} ${operation} ${node}` };
     });
 }
 

@@ -27,7 +27,7 @@ export interface ServiceSummary {
 }
 
 /** No client depends on a fence device, and the connection to a remote node stands for that node. */
-function listClientServices(status: ClusterStatus): readonly ServiceParts[] {
+export function listClientServices(status: ClusterStatus): readonly ServiceParts[] {
   return listServiceParts(status.cib).filter(({ id }) => {
     const main = status.resourceById.get(id);
     return (

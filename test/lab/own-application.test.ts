@@ -23,7 +23,7 @@ const findActive = (hosts: Hosts): Promise<string> => listHostsWith(hosts, 'syst
 const readRuns = (hosts: Hosts) => hosts.executeOnAll('systemctl show -p InvocationID portal');
 
 async function followGuide(hosts: Hosts): Promise<void> {
-  const [install, create, addRestart, configure, deploy, deployBad, repair, addJob] = readParts(
+  const [install, create, addRestart, configure, deploy, addJob, remove] = readParts(
     'operating/own-application.md',
     hosts.names,
   ).map(
@@ -36,7 +36,9 @@ async function followGuide(hosts: Hosts): Promise<void> {
   await addRestart();
   const runs = await readRuns(hosts);
   const active = await findActive(hosts);
-  assert.match(await type(hosts, 'crm resource status portal'), new RegExp(active));
+  await waitUntil('the list has portal', async () =>
+    (await type(hosts, 'crm service list')).startsWith(`portal   serves on ${active}   10.77.0.180`),
+  );
   await hosts.execute(active, 'chown root:portal /etc/portal.conf; chmod 640 /etc/portal.conf');
   assert.match(await configure([active]), /^welcome$/m);
   for (const rights of await hosts.executeOnAll('stat -c %U:%G:%a /etc/portal.conf'))
@@ -45,11 +47,29 @@ async function followGuide(hosts: Hosts): Promise<void> {
   assert.deepEqual(await readRuns(hosts), runs);
   assert.match(await assertQuietDuring(hosts, deploy), /to run for 30 s.*release 2 on/s);
   const good = await findActive(hosts);
-  assert.match(await deployBad(), new RegExp(`give portal back to ${good}.*release 2 on ${good}`, 's'));
-  await repair();
+  await deployBadRelease(hosts, good);
   await addJob();
   assert.equal(await listHostsWith(hosts, 'test -e /var/tmp/portal-report'), good);
   await moveDuringStubbornJob(hosts, good);
+
+  assert.match(await remove(), /the hosts keep the unit portal/);
+  assert.equal(await findActive(hosts), '');
+  assert.doesNotMatch(await type(hosts, 'crm configure show; ip address'), /portal|10\.77\.0\.180/);
+}
+
+/** Release 3 ends two seconds after each start. */
+async function deployBadRelease(hosts: Hosts, good: string): Promise<void> {
+  const output = await type(
+    hosts,
+    `printf '#!/bin/sh\\nsleep 2\\nexit 1\\n' >/root/portal-3; crm cluster copy /root/portal-3
+crm cluster roll 'install /root/portal-3 /usr/local/bin/portal' || true
+curl -s --retry 5 --retry-connrefused http://10.77.0.180:8080/`,
+  );
+  assert.match(output, new RegExp(`give portal back to ${good}.*release 2 on ${good}`, 's'));
+  await type(
+    hosts,
+    "crm cluster run 'install /root/portal-2 /usr/local/bin/portal'; crm resource cleanup portal; crm cluster roll --abort",
+  );
 }
 
 /** The stop of the application waits for that of the job, which ignores SIGTERM. */
@@ -117,7 +137,7 @@ testOnHosts(
     await hosts.executeOnAll(ADD_LINK);
     await type(
       hosts,
-      `crm --force configure delete portal portal-ip portal-unit portal-carrier portal-carrier-watch; mkfs.ext4 -q ${SHARED_DISK}
+      `mkfs.ext4 -q ${SHARED_DISK}
 crm script run application id=portal unit=portal ip=10.99.0.180 device=${SHARED_DISK} directory=/srv/portal fstype=ext4; crm_resource --wait`,
     );
     await context.test('only the loss of its own cable moves the group', () => pullCables(hosts));

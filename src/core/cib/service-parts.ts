@@ -47,7 +47,7 @@ export const isCompanion = (cib: XmlElement, id: string): boolean =>
   indexServices(cib).companions.has(findTopId(cib, id));
 
 /** The node attributes in which the watches of a top-level resource report. */
-const listWatchAttributes = (cib: XmlElement, top: XmlElement): readonly string[] =>
+export const listWatchAttributes = (cib: XmlElement, top: XmlElement): readonly string[] =>
   listPrimitives(cib, top).flatMap(primitive => {
     const type = primitive.agent?.type;
     return isConnectionAgent(type) ? nameConnectionAttribute(type, readParameters(cib, primitive)) : [];

@@ -1,8 +1,9 @@
 /** The level `service`, whose commands act on all parts of a service: see `core/cib/service-parts.ts`. */
 
 import { schedule } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { findPlaces } from '../../planning/places.ts';
-import { formatServiceLines, summarizeServices } from '../../planning/service-list.ts';
+import { formatServiceLines, listClientServices, summarizeServices } from '../../planning/service-list.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
@@ -20,6 +21,14 @@ async function printServices(session: Session, { asJson }: { readonly asJson: bo
   return true;
 }
 
+/** Completes the first operand. */
+async function completeService(session: Session, words: readonly string[]): Promise<readonly string[]> {
+  const cib = words.length === 1 ? await session.queryCib() : undefined;
+  return cib === undefined
+    ? []
+    : listClientServices(readClusterStatus({ cib, ...hostTime() })).map(({ id }) => id);
+}
+
 export const SERVICE_LEVEL: Level = {
   name: 'service',
   commands: {
@@ -32,6 +41,20 @@ export const SERVICE_LEVEL: Level = {
 "serves" means that its check-url answers; a service without one "runs".`,
       run: (session, { words }) => printServices(session, { asJson: words.includes('--json') }),
       complete: () => ['--json'],
+    },
+    remove: {
+      usage: 'SERVICE',
+      summary: 'stop a service, and delete it with its addresses, watches, gates and constraints',
+      hasPlan: true,
+      disturbsProcedures: true,
+      help: `Each address, watch or gate that anything else uses stays. So do storage outside the service's group, the notes
+of agents, and all files on the hosts. The command refuses if another service needs this one, or would be stopped or moved.
+With the id of a watch or a gate, it removes only that, and the rules that follow it.`,
+      run: async (session, { words: [, id] }) =>
+        id === undefined
+          ? session.error('usage: remove SERVICE')
+          : (await import('./remove-service.ts')).removeService(session, id),
+      complete: completeService,
     },
   },
 };

@@ -1,0 +1,30 @@
+/** `crm service remove`. */
+
+import { formatList } from '../../core/base/text.ts';
+import { createWrite } from '../../planning/change.ts';
+import { planRemoval } from '../../planning/service-removal.ts';
+import { hostTime } from '../../system/clock.ts';
+import { confirmChange } from '../cib/side-effects.ts';
+import { sendChange } from '../cib/stop-before-delete.ts';
+import { waitIfRequested } from '../cib/tool.ts';
+import { confirmOnTerminal } from '../postgresql/audits.ts';
+import type { Session } from '../session/session.ts';
+
+export async function removeService(session: Session, id: string): Promise<boolean> {
+  const before = await session.queryCib();
+  const removal = before && session.accept(planRemoval({ cib: before, ...hostTime() }, id));
+  const write = before && removal && createWrite(before, removal.cib);
+  if (before === undefined || removal === undefined || write === undefined) return false;
+
+  const { cib: after, deleted, notes } = removal;
+  const isPlan = session.options.plan === true;
+  if (!(await confirmChange(session, { before, after }))) return false;
+  if (!isPlan && !(await confirmOnTerminal(session, `Stop ${id}, and delete ${formatList(deleted)}`)))
+    return false;
+
+  // The write fails if the configuration has changed since the checks.
+  if (!(await sendChange(session, { original: before, cib: after }, write))) return false;
+  if (!isPlan) session.info(`deleted: ${deleted.join(', ')}`);
+  for (const note of notes) session.info(note);
+  return waitIfRequested(session);
+}
