@@ -1,5 +1,5 @@
-import { type Failure, failWith } from '../core/base/failure.ts';
-import { lookUp } from '../core/base/table.ts';
+import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
+import { describeError, type Failure, failWith, isExpectedFailure } from '../core/base/failure.ts';
 import { DISPLAYS } from '../core/crm-language/format/style.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './session/session.ts';
 import { changeSetting, findSetting } from './session/settings.ts';
@@ -38,114 +38,82 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -h, --help           show this help and exit
 `;
 
-const FLAGS: Readonly<Record<string, string>> = {
-  '-F': '--force',
-  '-n': '--no',
-  '-p': '--plan',
-  '-w': '--wait',
-  '-R': '--regression-tests',
-  '-d': '--debug',
-  '-h': '--help',
-};
-const OPTIONS_WITH_VALUE: Readonly<Record<string, string>> = {
-  '-f': '--file',
-  '-c': '--cib',
-  '-H': '--host',
-  '-D': '--display',
-  '-o': '--opt',
-  '-X': '--profile',
-};
-const LONG_OPTIONS_WITH_VALUE = [...Object.values(OPTIONS_WITH_VALUE), '--history', '--scriptdir', '--token'];
-
-interface ParsedOptions {
-  readonly options: ShellOptions;
-  /** Values of the options that are not settings of the shell, by their long name. */
-  readonly values: Record<string, string>;
-  show?: 'help' | 'version';
-}
+const OPTIONS = {
+  file: { type: 'string', short: 'f' },
+  cib: { type: 'string', short: 'c' },
+  host: { type: 'string', short: 'H' },
+  display: { type: 'string', short: 'D' },
+  force: { type: 'boolean', short: 'F' },
+  no: { type: 'boolean', short: 'n' },
+  plan: { type: 'boolean', short: 'p' },
+  token: { type: 'string' },
+  wait: { type: 'boolean', short: 'w' },
+  opt: { type: 'string', short: 'o' },
+  history: { type: 'string' },
+  version: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+  // Without effect, for compatibility with crmsh.
+  'regression-tests': { type: 'boolean', short: 'R' },
+  debug: { type: 'boolean', short: 'd' },
+  profile: { type: 'string', short: 'X' },
+  scriptdir: { type: 'string' },
+} as const satisfies ParseArgsOptionsConfig;
 
 /** Parses the command line. The first word that is not an option begins the command. */
 export function parseArguments(
   args: readonly string[],
   defaults = DEFAULT_OPTIONS,
 ): ShellArguments | Failure {
-  const parsed: ParsedOptions = {
-    options: { ...defaults },
-    values: {},
-  };
-  let index = 0;
-  while (index < args.length) {
-    const word = args[index] as string;
-    if (!/^-./.test(word)) break;
-    index += 1;
-    if (word === '--') break;
-    const [, name = word, attachedValue] = /^(--[\w-]+)(?:=(.*))?$/s.exec(word) ?? splitShortOption(word);
-    if (LONG_OPTIONS_WITH_VALUE.includes(name)) {
-      const value = attachedValue ?? args[index++];
-      if (value === undefined) return failWith(`option ${word} needs a value`);
-      const problem = applyOption(parsed, name, value);
-      if (problem !== undefined) return failWith(problem);
-    } else if (!applyFlag(parsed, name)) return failWith(`unknown option ${word}`);
+  const commandStart = findCommandStart(args);
+  const parsed = parseShellOptions(args.slice(0, commandStart));
+  if (isExpectedFailure(parsed)) return parsed;
+
+  // In the order of the words: of `--force` and `--opt force=no`, the later one counts.
+  const options = { ...defaults };
+  for (const token of parsed.tokens) {
+    const problem = token.kind === 'option' ? applyOption(options, token.name, token.value) : undefined;
+    if (problem !== undefined) return failWith(problem);
   }
-  const { values, options, show } = parsed;
+
+  const { file, cib, host, token, help, version } = parsed.values;
   return {
     options,
-    command: args.slice(index),
-    ...(values['--file'] === undefined ? {} : { file: values['--file'] }),
-    ...(values['--cib'] === undefined ? {} : { shadow: values['--cib'] }),
-    ...(values['--host'] === undefined ? {} : { nodeFolder: values['--host'] }),
-    ...(values['--token'] === undefined ? {} : { token: values['--token'] }),
-    ...(show === undefined ? {} : { show }),
+    command: args.slice(commandStart),
+    ...(file === undefined ? {} : { file }),
+    ...(cib === undefined ? {} : { shadow: cib }),
+    ...(host === undefined ? {} : { nodeFolder: host }),
+    ...(token === undefined ? {} : { token }),
+    ...(help || version ? { show: help ? 'help' : 'version' } : {}),
   };
 }
 
-/** Splits `-fFILE`. Returns the word, the long name of the option and its value. */
-function splitShortOption(word: string): readonly [string, string, string | undefined] {
-  const name = lookUp(OPTIONS_WITH_VALUE, word.slice(0, 2)) ?? lookUp(FLAGS, word) ?? word;
-  return [word, name, word.length > 2 ? word.slice(2) : undefined];
+/** Not strict, because the command has options of its own. */
+function findCommandStart(args: readonly string[]): number {
+  const { tokens } = parseArgs({ args: [...args], options: OPTIONS, strict: false, tokens: true });
+  return tokens.find(({ kind }) => kind === 'positional')?.index ?? args.length;
 }
 
-/** Returns false for an unknown option. */
-function applyFlag(parsed: ParsedOptions, name: string): boolean {
-  const { options } = parsed;
-  switch (name) {
-    case '--force':
-      options.force = true;
-      return true;
-    case '--no':
-      options.answerNo = true;
-      return true;
-    case '--plan':
-      options.plan = true;
-      return true;
-    case '--wait':
-      options.wait = true;
-      return true;
-    case '--help':
-      parsed.show = 'help';
-      return true;
-    case '--version':
-      parsed.show = 'version';
-      return true;
-    case '--regression-tests':
-    case '--debug':
-      return true;
-    default:
-      return false;
+function parseShellOptions(args: string[]) {
+  try {
+    return parseArgs({ args, options: OPTIONS, tokens: true });
+  } catch (error) {
+    return failWith(describeError(error));
   }
 }
 
-/** Returns an error message for an invalid value. */
-function applyOption({ options, values }: ParsedOptions, name: string, value: string): string | undefined {
-  if (name === '--display') {
+/** Applies an option that is a setting of the shell. Returns an error message for an invalid value. */
+function applyOption(options: ShellOptions, name: keyof typeof OPTIONS, value = ''): string | undefined {
+  if (name === 'force' || name === 'plan' || name === 'wait') options[name] = true;
+  else if (name === 'no') options.answerNo = true;
+  else if (name === 'history') options.historySource = value;
+  else if (name === 'display') {
     const display = DISPLAYS.find(candidate => candidate === value);
     if (display === undefined) return `invalid value "${value}" for --display; valid: ${DISPLAYS.join(', ')}`;
     options.display = display;
-  } else if (name === '--opt') {
+  } else if (name === 'opt') {
     const [, setting = '', text = ''] = /^([^=]+)=(.*)$/.exec(value) ?? [];
     // Scripts can set options that only crmsh has.
     if (findSetting(setting) !== undefined) return changeSetting(options, setting, text);
-  } else if (name === '--history') options.historySource = value;
-  else values[name] = value;
+  }
   return undefined;
 }
