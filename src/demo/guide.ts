@@ -1,10 +1,8 @@
 import { relative } from 'node:path';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { findCommandFolder } from '../system/project-folder.ts';
-import { quoteForShell } from '../system/ssh/host-command.ts';
+import { quoteIfNeeded } from '../system/ssh/host-command.ts';
 import type { Endpoint, Layout } from './layout.ts';
-
-const quotePath = (path: string): string => (/^[\w./-]+$/.test(path) ? path : quoteForShell(path));
 
 /** Instructions for using the running demo from another terminal. */
 export function formatGuide({
@@ -17,7 +15,7 @@ export function formatGuide({
   /** Address of the web page. */
   readonly page: string | undefined;
 }): string {
-  const folder = quotePath(relative(process.cwd(), layout.folder) || '.');
+  const folder = quoteIfNeeded(relative(process.cwd(), layout.folder) || '.');
   const bin = relative(process.cwd(), findCommandFolder());
   const examples = listExamples(layout, endpoint, folder);
   const width = Math.max(...examples.map(([description]) => description.length)) + 2;
@@ -27,7 +25,7 @@ export function formatGuide({
     '',
     'For the command line, open another terminal in this folder and type:',
     '',
-    `  export PATH="$PWD/${bin}:$PATH" ${NODE_FOLDER_VARIABLE}=${quotePath(layout.folder)}`,
+    `  export PATH="$PWD/${bin}:$PATH" ${NODE_FOLDER_VARIABLE}=${quoteIfNeeded(layout.folder)}`,
     '',
     'Then try:',
     '',

@@ -1,7 +1,7 @@
 /** The systemd units of services: each host needs them, and none may start them at boot. */
 
 import { listValues } from '../observation/observe.ts';
-import { quoteForShell } from '../system/ssh/host-command.ts';
+import { quoteIfNeeded } from '../system/ssh/host-command.ts';
 import { formatShellCall } from '../system/ssh/shell-files.ts';
 import type { UnitProperties } from '../system/systemd/unit-properties.ts';
 import { readUnit } from './host-lookups.ts';
@@ -142,7 +142,7 @@ export function checkUnits(services: readonly Service[], units: Units): Check | 
 
 /** The name of a mount unit can have a backslash, which a shell would drop. */
 export const adviseDisabling = (unit: string): string =>
-  `"systemctl disable ${unit.includes('\\') ? quoteForShell(unit) : unit}" ends that`;
+  `"systemctl disable ${quoteIfNeeded(unit)}" ends that`;
 
 function describeStarters(
   { id, runsEverywhere }: Subject,

@@ -34,6 +34,10 @@ export type CommandRunner = (command: HostCommand) => Promise<HostResult>;
 
 export const quoteForShell = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
+/** For a command that a person reads: a word without special characters gets no quotes. */
+export const quoteIfNeeded = (word: string): string =>
+  /^[\w@:./-]+$/.test(word) ? word : quoteForShell(word);
+
 /** The reason of a failed command, in one line. */
 export function describeFailure({ status, output, errors }: HostResult): string {
   const text = errors.trim() === '' ? output.trim() : errors.trim();

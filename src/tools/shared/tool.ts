@@ -11,6 +11,7 @@ import type { ClusterStatus, ClusterStatusInput } from '../../core/status/cluste
 import type { XmlElement } from '../../core/xml/element.ts';
 import { checkArgumentBytes } from '../../system/input-file.ts';
 import { writeOutputFile, writePrivateFile } from '../../system/private-file.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
 import {
   type CommandDefinition,
   type CommandLine,
@@ -251,8 +252,7 @@ export async function executeTool<Options extends CommonOptions & OptionDefiniti
 }
 
 /** As in Pacemaker, only an empty argument and one of several words get quotes. */
-const quoteArgument = (word: string): string =>
-  word === '' || /\s/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : word;
+const quoteArgument = (word: string): string => (word === '' || /\s/.test(word) ? quoteForShell(word) : word);
 
 function printVersion(report: Report): ExitCode {
   report.text(formatVersion());

@@ -5,14 +5,12 @@ import { NEW_LIMIT } from '../../../core/cib/access/limit.ts';
 import { element } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
 import type { CibEdit } from '../../../planning/procedures/setup/operations.ts';
-import { quoteForShell } from '../../../system/ssh/host-command.ts';
+import { quoteForShell, quoteIfNeeded } from '../../../system/ssh/host-command.ts';
 import { readScript } from './script-files.ts';
 
 export const HOLD_PREFIX = 'takeover-hold-';
 
 const IDLE_TIMEOUT_SECONDS = 300;
-
-const quoteIfNeeded = (word: string): string => (/^[\w.-]+$/.test(word) ? word : quoteForShell(word));
 
 function formatEdit(edit: CibEdit): string {
   switch (edit.kind) {
