@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
+import { MONTH_NAMES } from '../core/model/calendar.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
 import { LogFile, type LogFileOptions } from './log-file.ts';
 
@@ -23,7 +24,6 @@ const LEVEL_NAMES: Readonly<Record<LogLevel, string>> = {
   info: 'info',
   debug: 'debug',
 };
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'] as const;
 
 export interface LogEntry {
   readonly time: Date;
@@ -140,7 +140,7 @@ export function formatTimestamp(time: Date): string {
   const padTwo = (value: number) => String(value).padStart(2, '0');
   const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(padTwo).join(':');
   const fraction = String(time.getMilliseconds()).padStart(3, '0');
-  return `${MONTHS[time.getMonth()]} ${padTwo(time.getDate())} ${clock}.${fraction}`;
+  return `${MONTH_NAMES[time.getMonth()]} ${padTwo(time.getDate())} ${clock}.${fraction}`;
 }
 
 /** Logs an uncaught error and ends the process. The init system starts a new one, which reads its state from disk. */

@@ -6,13 +6,13 @@ import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { LogExcerpt } from '../core/api/inventory.ts';
+import { MONTH_NAMES } from '../core/model/calendar.ts';
 import { BlockingQueue } from '../system/blocking-queue.ts';
 import { hasTrustedOwner } from '../system/private-file.ts';
 import type { TimeSpan } from './services.ts';
 
 const MAX_LINES = 2000;
 const MAX_LINE_LENGTH = 2000;
-const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec';
 const DAY_MS = 86_400_000;
 
 interface Line {
@@ -63,8 +63,8 @@ async function* readLines(path: string, { from, to }: TimeSpan): AsyncGenerator<
 function parseTime(line: string, changed: Date): number | undefined {
   const [, name = '', ...numbers] =
     /^\uFEFF?(\w{3}) +(\d+) (\d\d):(\d\d):(\d\d)(?:\.(\d{3}))?/.exec(line) ?? [];
-  const month = MONTHS.indexOf(name) / 3;
-  if (name === '' || !Number.isInteger(month)) return undefined;
+  const month = MONTH_NAMES.indexOf(name);
+  if (month < 0) return undefined;
   const parts = numbers.map(text => Number(text ?? 0));
   const inYear = (year: number): number => new Date(year, month, ...parts).getTime();
   const time = inYear(changed.getFullYear());

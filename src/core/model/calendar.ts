@@ -146,3 +146,6 @@ export const approximateDuration = (duration: CalendarDuration): Duration =>
       duration.minutes * 60 +
       duration.seconds,
   );
+
+/** As in logs and in C's `ctime()`, whatever the host's language. */
+export const MONTH_NAMES: readonly string[] = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');

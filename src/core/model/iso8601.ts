@@ -11,6 +11,7 @@ import {
   dayNumber,
   daysInMonth,
   isLeap,
+  MONTH_NAMES,
   mondayOfWeekOne,
   negateDuration,
   SECONDS_PER_DAY,
@@ -164,20 +165,6 @@ export const addToZonedTime = (start: ZonedTime, duration: CalendarDuration): Zo
 const padTwo = (count: number): string => String(count).padStart(2, '0');
 
 const DAY_NAMES = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'] as const;
-const MONTH_NAMES = [
-  'Jan',
-  'Feb',
-  'Mar',
-  'Apr',
-  'May',
-  'Jun',
-  'Jul',
-  'Aug',
-  'Sep',
-  'Oct',
-  'Nov',
-  'Dec',
-] as const;
 
 /** How a day is written: `2006-01-08`, `2006-008` or `2006-W01-7`. */
 export type DayFormat = 'calendar' | 'ordinal' | 'week';
@@ -211,6 +198,6 @@ function formatDay(day: CalendarTime, format: DayFormat): string {
 export function formatTimestamp(time: Instant, zoneOffset = 0): string {
   const day = toCalendarTime(time, zoneOffset);
   const timeOfDay = [day.hours, day.minutes, day.seconds].map(padTwo).join(':');
-  const names = `${DAY_NAMES[(day.weekdays - 1) as 0]} ${MONTH_NAMES[(day.months - 1) as 0]}`;
+  const names = `${DAY_NAMES[(day.weekdays - 1) as 0]} ${MONTH_NAMES[day.months - 1]}`;
   return `${names} ${String(day.monthdays).padStart(2)} ${timeOfDay} ${day.years}`;
 }

@@ -1,4 +1,5 @@
 import { type Instant, instant } from '../../core/base/time.ts';
+import { MONTH_NAMES } from '../../core/model/calendar.ts';
 
 export interface LogLine {
   readonly time: Instant;
@@ -13,8 +14,6 @@ export interface LogLine {
 /** `Dec 17 12:30:58.912 node1 pacemakerd [30980] (main) notice: ready`, or without milliseconds, as in the journal. */
 const LINE =
   /^([A-Z][a-z]{2}) +(\d{1,2}) (\d{2}):(\d{2}):(\d{2})(?:\.(\d{3}))? (\S+) ([\w.-]+) *\[\d+\]:? *(?:\(\S+\))?\s*(\w+): (.*)$/;
-
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** Parses a line of Pacemaker's log, or of ours. The year is the last one in which the time is not after `end`. */
 export function parseLogLine(text: string, end: Instant): LogLine | undefined {
@@ -34,7 +33,7 @@ export function parseLogLine(text: string, end: Instant): LogLine | undefined {
     message = '',
   ] = match;
   const time = new Date(end);
-  time.setMonth(MONTHS.indexOf(month), Number(day));
+  time.setMonth(MONTH_NAMES.indexOf(month), Number(day));
   time.setHours(Number(hour), Number(minute), Number(second), Number(milliseconds));
   const MAX_CLOCK_DIFFERENCE_MS = 86_400_000;
   if (time.getTime() > end + MAX_CLOCK_DIFFERENCE_MS) time.setFullYear(time.getFullYear() - 1);

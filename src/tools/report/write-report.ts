@@ -5,6 +5,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type Failure, failWith } from '../../core/base/failure.ts';
+import { MONTH_NAMES } from '../../core/model/calendar.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
@@ -70,12 +71,10 @@ async function compareFile(folder: string, nodes: readonly string[], file: strin
     : `${file}: differs\n${differences.join('\n')}`;
 }
 
-const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec';
-
 /** Sorts lines that begin with a time such as `Dec 17 13:05:00.123`. */
 function sortLog(text: string): string {
   const keyOf = (line: string): string => {
-    const month = String(MONTHS.indexOf(line.slice(0, 3))).padStart(2, '0');
+    const month = String(MONTH_NAMES.indexOf(line.slice(0, 3))).padStart(2, '0');
     return `${month}${line.slice(3, 19)}`;
   };
   return text
