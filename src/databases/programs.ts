@@ -2,15 +2,14 @@
 import { type ChildProcess, type SpawnSyncReturns, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, readlinkSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Account, findAccount } from '../postgresql/account.ts';
 import { getLastLines } from '../postgresql/programs.ts';
 import { listProcessIds, readProcessFile, sendSignal } from '../system/process-table.ts';
 import { withTemporaryFolder } from '../system/temporary-folder.ts';
+import { waitUntil } from '../system/wait-until.ts';
 
 /** Below the time limit of the whole job. */
 const PATIENCE_MS = 540_000;
-const POLL_MS = 50;
 
 /** As for an agent, no file in the home folder of root counts. */
 const BARE_ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' };
@@ -55,12 +54,8 @@ export function requireInstallation(user: string, programs: readonly string[], r
 }
 
 /** `failure` is the message after a timeout. */
-export async function waitUntil(isDone: () => boolean, failure: string): Promise<void> {
-  const deadline = performance.now() + PATIENCE_MS;
-  while (!isDone()) {
-    if (performance.now() > deadline) throw new Error(`${failure} after ${PATIENCE_MS / 1000} s`);
-    await sleep(POLL_MS);
-  }
+export async function waitOrFail(isDone: () => boolean, failure: string): Promise<void> {
+  if (!(await waitUntil(isDone, PATIENCE_MS))) throw new Error(`${failure} after ${PATIENCE_MS / 1000} s`);
 }
 
 function readWorkingFolder(pid: number): string | undefined {
@@ -81,7 +76,7 @@ export const listServerProcesses = (name: RegExp, dataFolder: string): readonly 
 /** Both programs shut down cleanly on SIGTERM. */
 export async function stopServerProcesses(name: RegExp, dataFolder: string): Promise<void> {
   for (const pid of listServerProcesses(name, dataFolder)) sendSignal(pid, 'SIGTERM');
-  await waitUntil(() => listServerProcesses(name, dataFolder).length === 0, 'the server still runs');
+  await waitOrFail(() => listServerProcesses(name, dataFolder).length === 0, 'the server still runs');
 }
 
 interface TrialServer {
@@ -116,7 +111,7 @@ export function withTrialServer<Result>(
     const closed = once(server, 'close');
 
     try {
-      await waitUntil(() => hasEnded(server) || isReady(folder), 'the server does not answer');
+      await waitOrFail(() => hasEnded(server) || isReady(folder), 'the server does not answer');
       if (!hasEnded(server)) return await use(folder, server.pid ?? 0);
       await closed;
       throw new Error(explainFailure(output, folder));

@@ -7,7 +7,7 @@ import { readText } from '../../postgresql/files.ts';
 import { disableUnits, listNamedStarters } from '../../postgresql/systemd.ts';
 import type { Job, ServerFacts } from '../job.ts';
 import { keepAside, locateKeptData } from '../kept-data.ts';
-import { listServerProcesses, stopServerProcesses, waitUntil } from '../programs.ts';
+import { listServerProcesses, stopServerProcesses, waitOrFail } from '../programs.ts';
 import {
   answers,
   changeSetting,
@@ -136,7 +136,7 @@ async function persist(server: Server): Promise<void> {
     if (hasWritesInLog(settings, account)) keepAside(dataFolder, listPresent(dataFolder, logEntries));
     changeSetting(running.login, 'appendonly', 'yes');
   }
-  await waitUntil(() => hasWrittenLog(running.login), 'Redis still writes its append-only file');
+  await waitOrFail(() => hasWrittenLog(running.login), 'Redis still writes its append-only file');
   completeFile(server);
 }
 

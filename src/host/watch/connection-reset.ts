@@ -7,10 +7,11 @@
  *    or the next start deletes its table.
  * 3. No failure here reaches the result of the stop, and the agent waits for at most two steps of `MAX_WAIT_MS`.
  */
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { isIP, isIPv6 } from 'node:net';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { describeError } from '../../core/base/failure.ts';
 import type { EffectId, ExecutorEffect } from '../../core/daemons/contract.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
@@ -147,17 +148,16 @@ export class ConnectionReset {
 }
 
 /** Returns stdout. */
-function runProgram(program: string, words: readonly string[], signal?: AbortSignal): Promise<string> {
-  const { promise, resolve, reject } = Promise.withResolvers<string>();
+async function runProgram(program: string, words: readonly string[], signal?: AbortSignal): Promise<string> {
   const limits = { timeout: PROGRAM_TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
-  execFile(program, words, { ...limits, signal }, (error, stdout, stderr) => {
-    if (error === null) resolve(stdout);
-    else if (error.code === 'ENOENT') reject(new Error(`${program} is not installed`));
-    else if (error.killed)
-      reject(new Error(`${program} has not ended within ${PROGRAM_TIMEOUT_MS / 1000} s`));
-    else reject(new Error(stderr.split('\n')[0] || `${program} has failed`));
-  });
-  return promise;
+  try {
+    return (await promisify(execFile)(program, words, { ...limits, signal })).stdout;
+  } catch (error) {
+    const { code, killed, stderr } = error as ExecFileException;
+    if (code === 'ENOENT') throw new Error(`${program} is not installed`);
+    if (killed) throw new Error(`${program} has not ended within ${PROGRAM_TIMEOUT_MS / 1000} s`);
+    throw new Error(stderr?.split('\n')[0] || `${program} has failed`);
+  }
 }
 
 function findAddress(action: Spawn): string | undefined {

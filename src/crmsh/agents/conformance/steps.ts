@@ -1,10 +1,10 @@
 /** The life of a resource, as the cluster can demand it from an agent. A started resource is stopped at the end. */
 import { hostname } from 'node:os';
-import { setTimeout as wait } from 'node:timers/promises';
 import { describeRemains } from '../../../core/daemons/executor/verify-stop.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
 import { attribute } from '../../../core/xml/element.ts';
 import { describeNeedOfLinux, platform } from '../../../system/platform/platform.ts';
+import { waitUntil } from '../../../system/wait-until.ts';
 import type { Step, Trial } from './trial.ts';
 import type { Verdict, VerdictList } from './verdicts.ts';
 
@@ -12,7 +12,6 @@ import type { Verdict, VerdictList } from './verdicts.ts';
 const LATE_EFFECT_MS = 3000;
 /** Helpers may outlive a stop by this time, such as the `arping` of IPaddr2. */
 const HELPER_MS = 6000;
-const POLL_MS = 250;
 
 const STOPPED = [OCF.notRunning];
 const RUNNING = [OCF.ok, OCF.degraded];
@@ -191,13 +190,6 @@ async function checkEffect(run: Run, action: string, expected: readonly number[]
   const isLate = await waitUntil(async () => (await trial.run(step)).grade !== 'FAILED', LATE_EFFECT_MS);
   const lateRemedy = `${action} has returned too early: it must wait until monitor exits ${expected[0]}`;
   return verdicts.add(name, isLate ? { ...result, remedy: lateRemedy } : result);
-}
-
-async function waitUntil(condition: () => boolean | Promise<boolean>, timeoutMs: number): Promise<boolean> {
-  for (const end = performance.now() + timeoutMs; !(await condition()); await wait(POLL_MS)) {
-    if (performance.now() > end) return false;
-  }
-  return true;
 }
 
 /** Also runs after an interruption. */
