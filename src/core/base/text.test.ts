@@ -29,7 +29,7 @@ test('an integer is parsed from the beginning of a text', () => {
 
 test('a text is encoded in UTF-8', () => {
   const text = 'aß€\u{1F600}';
-  assert.deepEqual(encodeUtf8(text), [...Buffer.from(text)]);
+  assert.deepEqual([...encodeUtf8(text)], [...Buffer.from(text)]);
 });
 
 test('an escaped text matches only itself, in JavaScript and in POSIX', () => {

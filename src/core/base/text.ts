@@ -43,18 +43,7 @@ function compareParts(left: string, right: string): number {
 }
 
 /** The bytes of a text in UTF-8. */
-export function encodeUtf8(text: string): readonly number[] {
-  const bytes: number[] = [];
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    if (code < 0x80) bytes.push(code);
-    else if (code < 0x800) bytes.push(0xc0 | (code >> 6));
-    else if (code < 0x10000) bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 0x3f));
-    else bytes.push(0xf0 | (code >> 18), 0x80 | ((code >> 12) & 0x3f), 0x80 | ((code >> 6) & 0x3f));
-    if (code >= 0x80) bytes.push(0x80 | (code & 0x3f));
-  }
-  return bytes;
-}
+export const encodeUtf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Characters that XML 1.0 forbids: control characters other than tab, line feed and carriage return, and lone surrogates. */
 const FORBIDDEN = /[\p{Cc}--[\t\n\r\u{7f}-\u{9f}]]|[\p{Cs}\u{FFFE}\u{FFFF}]/v;
