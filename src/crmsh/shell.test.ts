@@ -225,3 +225,11 @@ test('passwords are hidden by show, kept when that text is loaded, and written b
   assert.ok(await crm('configure', 'save', `${file}.crm`));
   assert.match(readFileSync(`${file}.crm`, 'utf8'), /passwd=secret/);
 });
+
+test('obscure: hides the value of each parameter whose name matches, whatever characters the name has', async context => {
+  const { crm, takeErrors, takeOutput } = createBench(context);
+  const parameters = ['key1=first', 'key/old=second', 'ip=a'];
+  assert.ok(await crm('configure', 'primitive', 'f', 'systemd:x', 'params', ...parameters), takeErrors());
+  assert.ok(await crm('configure', 'show', 'obscure:key*'));
+  assert.match(takeOutput(), /key1="\*{6}" key\/old="\*{6}" ip=a/);
+});
