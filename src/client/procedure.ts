@@ -17,6 +17,7 @@ import {
   type MoveGoal,
   type MoveQuestion,
 } from '../planning/procedures/procedure.ts';
+import { listTiedAddresses } from '../planning/procedures/reachability.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { listNodesToCheck } from '../planning/procedures/stray-copies.ts';
 import { withMark } from './procedure-mark.ts';
@@ -28,6 +29,7 @@ import {
   runSteps,
   type Steps,
 } from './procedure-runner.ts';
+import { findReachablePorts, verifyReachablePorts } from './reachable-ports.ts';
 
 export interface ProcedureClient extends RunContext {
   /** Throws if the CIB cannot be read. */
@@ -55,7 +57,12 @@ export async function runProcedure(
 ): Promise<ProcedureResult> {
   const input = await client.readInput();
   const clockOffset = input.now - client.elapsedMs();
-  await checkTargets(client, input, request);
+  const [reachable] = await Promise.all([
+    request.kind === 'switchover'
+      ? findReachablePorts(client, listTiedAddresses(readClusterStatus(input), request.resource))
+      : [],
+    checkTargets(client, input, request),
+  ]);
 
   const mark = {
     command: formatProcedure(request),
@@ -64,7 +71,7 @@ export async function runProcedure(
   };
   let events = await queryEvents(client);
   let hasMoved = false;
-  const result = await withMark(client, mark, marked => {
+  const result = await withMark(client, mark, async marked => {
     const steps = createMoveSteps(marked, { request, timeoutMs, watchMs });
     const perform = async (action: MoveAction): Promise<ActionResult> => {
       // The first move waits for an idle cluster. An outage that has ended meanwhile is not its downtime.
@@ -75,7 +82,11 @@ export async function runProcedure(
       }
       return steps.perform(action);
     };
-    return runSteps(marked, { ...steps, perform }, { timeoutMs });
+    const moved = await runSteps(marked, { ...steps, perform }, { timeoutMs });
+    if (moved.outcome !== 'done') return moved;
+
+    const reach = await verifyReachablePorts(marked, reachable);
+    return { outcome: reach.outcome, lines: [...moved.lines, ...reach.lines] };
   });
   if (result.outcome !== 'done' || events === undefined) return result;
   const downtimes = await queryDowntimes(client, events.at(-1)?.order ?? 0);

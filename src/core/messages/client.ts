@@ -23,6 +23,7 @@ import { CIB_CALL, type Problem } from '../cib/call.ts';
 import type { NodeName, ResourceId } from '../model/names.ts';
 import { ELEMENT, type XmlElement } from '../xml/element.ts';
 import { CANDIDATES } from './inspection.ts';
+import { PORTS, type TaskKind } from './node-tasks.ts';
 
 /** An account of the operating system. */
 export const USER = record({ user: TEXT, groups: list(TEXT) });
@@ -152,6 +153,10 @@ const CLIENT_REQUEST = variants('kind', {
   check: record({ node: NODE }),
   /** Looks for the harms that new resources would do on a cluster node. */
   inspect: record({ node: NODE, candidates: CANDIDATES }),
+  /** The ports on which a primitive listens on a cluster node. */
+  'list-ports': record({ resource: name<ResourceId>(), node: NODE }),
+  /** Lets a cluster node connect to these ports of the address that the primitive manages. */
+  connect: record({ resource: name<ResourceId>(), node: NODE, ports: PORTS }),
   subscribe: record({ topics: list(TOPIC) }),
 });
 export type ClientRequest = TypeOf<typeof CLIENT_REQUEST>;
@@ -162,7 +167,7 @@ export type AttributeRequest = RequestOf<'attribute'>;
 export type ControllerRequest = RequestOf<'controller'>;
 export type EventsRequest = RequestOf<'events'>;
 export type FencerRequest = RequestOf<'fencer'>;
-export type TaskRequest = RequestOf<'log' | 'reload' | 'check' | 'inspect'>;
+export type TaskRequest = RequestOf<TaskKind>;
 
 /**
  * Longer requests are refused. A configuration of this length has some 30,000 resources, and each step of its processing

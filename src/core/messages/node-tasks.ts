@@ -1,6 +1,7 @@
 /**
  * The tasks that a client can request from the executor of any node, their messages, and the XML form of these. A task needs root on
- * that node: it reads the log of a resource, reloads a unit, checks the host, or inspects it for a change.
+ * that node, or its network: it reads the log of a resource, reloads a unit, checks the host, inspects it for a change, lists the ports of a
+ * resource, or connects to an address of the cluster.
  */
 
 import {
@@ -33,6 +34,8 @@ const MAX_UNIT_LENGTH = 256;
 const MAX_REASON_LENGTH = 1000;
 /** One refuses the change, so the others can wait for the next attempt. */
 const MAX_HARMS = 20;
+/** One task opens at most this many connections. */
+export const MAX_PORTS = 100;
 
 /**
  * The time limits on the way of a request. Each is shorter than the one before it, so that the client gets the reason from the place
@@ -44,12 +47,18 @@ export const TASK_TIMEOUTS_MS = {
   reload: { peer: 122_000, executor: 121_000, host: 120_000 },
   check: { peer: 122_000, executor: 121_000, host: 120_000 },
   inspect: { peer: 27_000, executor: 26_000, host: 25_000 },
+  'list-ports': { peer: 7000, executor: 6500, host: 6000 },
+  // Linux repeats a lost request for a connection after one second.
+  connect: { peer: 3000, executor: 2500, host: 1500 },
 } as const;
 
 /** The daemon of a remote node performs these. */
 export const REMOTE_TASK_KINDS = ['log', 'reload', 'check'] as const;
-const TASK_KINDS = [...REMOTE_TASK_KINDS, 'inspect'] as const;
+const TASK_KINDS = [...REMOTE_TASK_KINDS, 'inspect', 'list-ports', 'connect'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
+
+/** Ports of TCP. */
+export const PORTS = list(number({ minimum: 1, maximum: 65_535 }));
 
 /** The primitive of a task. `agent` is present if it can be a systemd unit. */
 const TASK_SUBJECT = record({ resource: TEXT, agent: optional(record({ standard: TEXT, type: TEXT })) });
@@ -60,9 +69,14 @@ export const NODE_TASK = variants('kind', {
   reload: TASK_SUBJECT,
   check: record({}),
   inspect: record({ candidates: CANDIDATES }),
+  'list-ports': TASK_SUBJECT,
+  connect: record({ address: TEXT, ports: PORTS }),
 });
 export type NodeTask = TypeOf<typeof NODE_TASK>;
-export type RemoteTask = Exclude<NodeTask, { readonly kind: 'inspect' }>;
+export type RemoteTask = Extract<NodeTask, { readonly kind: (typeof REMOTE_TASK_KINDS)[number] }>;
+
+export const isRemoteTask = (task: NodeTask): task is RemoteTask =>
+  REMOTE_TASK_KINDS.some(kind => kind === task.kind);
 
 /** `time`: milliseconds since 1970, by the clock of the node. */
 const LOG_LINE = record({ time: COUNT, text: TEXT });
@@ -83,6 +97,8 @@ const TASK_ANSWER = variants('kind', {
   log: record({ unit: optional(TEXT), lines: list(LOG_LINE), isCut: BOOLEAN }),
   done: record({}),
   inspected: record({ harms: list(FOUND_HARM) }),
+  /** The ports on which a resource listens, or those that have accepted a connection. */
+  ports: record({ ports: PORTS }),
   refused: record({ refusal: oneOf(...TASK_REFUSALS), reason: TEXT }),
 });
 export type TaskAnswer = TypeOf<typeof TASK_ANSWER>;
@@ -96,6 +112,7 @@ export const RAW_TASK_ANSWER: Shape<TaskAnswer> = variants('kind', {
   }),
   done: openRecord({}),
   inspected: openRecord({ harms: list(openRecord({ resource: ANY_TEXT, text: ANY_TEXT })) }),
+  ports: openRecord({ ports: PORTS }),
   refused: openRecord({ refusal: oneOf(...TASK_REFUSALS), reason: ANY_TEXT }),
 });
 
@@ -124,6 +141,7 @@ export const TASK_MESSAGE = variants('kind', {
     resource: TEXT,
     node: name<NodeName>(),
     candidates: optional(CANDIDATES),
+    ports: optional(PORTS),
   }),
   answer: record({ id: TEXT, answer: TASK_ANSWER }),
 });
@@ -153,6 +171,7 @@ export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
 /** Returns an answer that is printable and within `MAX_LOG_BYTES`. Its secrets must be masked already. */
 export function fitAnswer(answer: TaskAnswer): TaskAnswer {
   if (answer.kind === 'done') return answer;
+  if (answer.kind === 'ports') return { kind: 'ports', ports: answer.ports.slice(0, MAX_PORTS) };
   if (answer.kind === 'inspected') {
     const fit = (text: string): string => toPrintable(text.slice(0, MAX_REASON_LENGTH));
     const harms = answer.harms.slice(0, MAX_HARMS);
@@ -173,9 +192,12 @@ export function fitAnswer(answer: TaskAnswer): TaskAnswer {
   };
 }
 
+const parsePorts = (text: string): readonly number[] => (text.match(/\d+/g) ?? []).map(Number);
+
 /** The same element goes from a remote node to its holder, between nodes, and to the client. */
 export function encodeTaskAnswer(answer: TaskAnswer): XmlElement {
   if (answer.kind === 'done') return element('answer', { done: true });
+  if (answer.kind === 'ports') return element('answer', { ports: answer.ports.join(' ') });
   if (answer.kind === 'inspected')
     return element(
       'answer',
@@ -192,6 +214,9 @@ export function decodeTaskAnswer(xml: XmlElement): TaskAnswer {
     return refuseTask(TASK_REFUSALS.find(known => known === attribute(xml, 'refusal')) ?? 'failed', reason);
 
   if (attribute(xml, 'done') === 'true') return { kind: 'done' };
+
+  const ports = attribute(xml, 'ports');
+  if (ports !== undefined) return { kind: 'ports', ports: parsePorts(ports) };
 
   if (attribute(xml, 'inspected') === 'true') {
     const harms = childrenNamed(xml, 'harm').map(harm => ({
@@ -218,6 +243,7 @@ export const encodeTaskMessage = (message: TaskMessage): XmlElement =>
           task: message.task,
           resource: message.resource,
           node: message.node,
+          ports: message.ports?.join(' '),
         },
         message.candidates?.map(encodeCandidate),
       )
@@ -231,9 +257,9 @@ export function decodeTaskMessage(xml: XmlElement): TaskMessage | undefined {
     const candidates = task === 'inspect' && {
       candidates: childrenNamed(xml, 'candidate').map(decodeCandidate),
     };
-    return (
-      task && { kind: 'request', id, task, resource: attribute(xml, 'resource') ?? '', node, ...candidates }
-    );
+    const ports = task === 'connect' && { ports: parsePorts(attribute(xml, 'ports') ?? '') };
+    const resource = attribute(xml, 'resource') ?? '';
+    return task && { kind: 'request', id, task, resource, node, ...candidates, ...ports };
   }
 
   const [answer] = xml.children;

@@ -53,6 +53,8 @@ export function classifyRepetition(request: ClientRequest): Repetition {
     case 'check':
       return 'once';
     case 'inspect':
+    case 'list-ports':
+    case 'connect':
     case 'log':
     case 'subscribe':
       return 'query';

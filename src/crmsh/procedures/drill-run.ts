@@ -8,6 +8,7 @@ import {
   queryEvents,
 } from '../../client/procedure.ts';
 import { ObservationError, type RunResult, runSteps } from '../../client/procedure-runner.ts';
+import { findReachablePorts, verifyReachablePorts } from '../../client/reachable-ports.ts';
 import { expectDefined, unreachable } from '../../core/base/assert.ts';
 import { formatPassedDrill } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
@@ -29,6 +30,7 @@ import {
   decideDrill,
   giveDrillBack,
 } from '../../planning/procedures/drill-steps.ts';
+import { listAddressesOn, type ReachablePorts } from '../../planning/procedures/reachability.ts';
 import type { SwitchoverRequest } from '../../planning/procedures/stage.ts';
 import { reportResult, toActionResult } from '../cib/client.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
@@ -59,13 +61,18 @@ export class DrillRun {
   #faultAt = 0;
   #hostPolledAt = 0;
   #recovery: Recovery | undefined;
+  /** Before the fault. */
+  #reachable: readonly ReachablePorts[] = [];
 
   constructor(setting: DrillSetting) {
     this.#setting = setting;
   }
 
-  run(): Promise<RunResult> {
+  async run(): Promise<RunResult> {
     const setting = this.#setting;
+    const status = readClusterStatus(await setting.client.readInput());
+    this.#reachable = await findReachablePorts(setting.client, listAddressesOn(status, setting.drill.node));
+
     return runSteps<DrillFacts, DrillAction>(
       setting.client,
       {
@@ -117,6 +124,8 @@ export class DrillRun {
         return this.#causeFault(action);
       case 'end-fault':
         return this.#runOnHost({ kind: 'end-fault' }, `end the fault on ${node}`);
+      case 'connect':
+        return this.#testAddresses();
       case 'measure':
         return this.#measure().then(() => OK);
       case 'report':
@@ -169,6 +178,17 @@ export class DrillRun {
       events: await this.#readEvents(),
     };
     return this.#recovery;
+  }
+
+  async #testAddresses(): Promise<ActionResult> {
+    const { client } = this.#setting;
+    // The test can take a minute, in which the lost node returns.
+    if (this.#reachable.length > 0) await this.#measure();
+
+    const { outcome, lines } = await verifyReachablePorts(client, this.#reachable);
+    if (outcome !== 'done') return { kind: 'failed', lines: ['the drill has failed', ...lines] };
+    for (const line of lines) client.report(line);
+    return OK;
   }
 
   async #report(): Promise<ActionResult> {

@@ -31,6 +31,7 @@ import { FlightRecorder, type RecordedAction } from './flight-recorder.ts';
 import { inspectThisHost } from './inspection-task.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
 import { MetadataCache, readFileVersion } from './metadata-cache.ts';
+import { connectToPorts, listPorts } from './port-tasks.ts';
 import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
@@ -72,6 +73,11 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Default: Node.js starts the agents. */
   readonly spawner?: Spawner;
+  /** Lists the processes of a service. Only the executor needs it. */
+  readonly listProcesses?: (service: {
+    readonly resource: string;
+    readonly unit: string | undefined;
+  }) => Promise<readonly { readonly pid: number }[]>;
   readonly post: (event: AgentEvent) => void;
 }
 
@@ -220,8 +226,14 @@ export class AgentRunner {
   runTask(task: NodeTask): Promise<TaskAnswer> {
     if (task.kind === 'check') return checkNode();
     if (task.kind === 'inspect') return inspectThisHost(task.candidates);
+    if (task.kind === 'connect') return connectToPorts(task);
+    if (task.kind === 'list-ports') return listPorts(this.#listProcesses(task));
     if (task.kind === 'log') return this.readLog(task);
     return this.#reload(task).catch(error => refuseTask('failed', describeError(error)));
+  }
+
+  async #listProcesses({ resource, agent }: TaskSubject): Promise<readonly { readonly pid: number }[]> {
+    return this.#options.listProcesses?.({ resource, unit: agent && this.findUnit(agent) }) ?? [];
   }
 
   async #reload({ resource, agent }: TaskSubject): Promise<TaskAnswer> {

@@ -10,6 +10,7 @@ import { defaultAgentFolders } from '../agents/resolve.ts';
 import { parseAgentMessages, SecretLogs } from '../agents/secret-logs.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import type { PacemakerExecdOptions } from '../pacemaker-execd.ts';
+import { listMembers } from '../watch/list-members.ts';
 import type { SystemService } from './system-service.ts';
 
 export function createRunners(
@@ -46,6 +47,7 @@ export function createRunners(
           ? undefined
           : new SecretLogs(stateFolder, lines => writeAgentLines(system, lines)),
         processRecordFolder: join(stateFolder, 'actions'),
+        listProcesses: service => listMembers(stateFolder, service),
         post,
       }),
     alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),

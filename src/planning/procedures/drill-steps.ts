@@ -24,6 +24,7 @@ import {
 import { listLocations } from './holds.ts';
 import { describeActivity, findMaintenance, findNodeOf, findTrouble, listFailureKeys } from './outlook.ts';
 import { beginProcedure } from './procedure.ts';
+import { listClientNodes } from './reachability.ts';
 import type { SwitchoverRequest } from './stage.ts';
 import { listArrivals, listRuns, MOVE_WATCH_MS, requireWatch } from './watch.ts';
 
@@ -48,8 +49,8 @@ export type DrillAction =
   | SwitchoverRequest
   | { readonly kind: 'fault'; readonly time: number; readonly fencingAction: 'off' | 'reboot' }
   | { readonly kind: 'report'; readonly knownFailures: readonly string[] }
-  /** `measure` takes the times for the report. `record` enters the drill into the history as passed. */
-  | { readonly kind: 'end-fault' | 'cleanup' | 'start' | 'measure' | 'record' };
+  /** `connect` tests the addresses that have moved. `measure` takes the times for the report. `record` enters the drill into the history as passed. */
+  | { readonly kind: 'end-fault' | 'cleanup' | 'start' | 'connect' | 'measure' | 'record' };
 
 type Next = Decision<DrillAction>;
 
@@ -82,13 +83,18 @@ export function decideDrill(facts: DrillFacts, goal: DrillGoal, past: Past<Drill
   const report = once(situation, { kind: 'report', knownFailures: listFailureKeys(present.status) });
   if (report !== undefined)
     return (
-      requireRecovery(present, drill, events) ?? endFault(situation) ?? watchRecovery(situation) ?? report
+      requireRecovery(present, drill, events) ??
+      endFault(situation) ??
+      watchRecovery(situation) ??
+      testAddresses(situation) ??
+      report
     );
   const activity = describeActivity(present);
   return (
     requireCleanup(situation) ??
     requireNode(situation) ??
     (activity === undefined ? undefined : waitFor(activity)) ??
+    testAddresses(situation) ??
     moveBack(situation) ??
     requireServices(situation) ??
     once(situation, { kind: 'record' }) ??
@@ -108,6 +114,12 @@ function watchRecovery(situation: Situation): Next | undefined {
   const runs = [...listArrivals(present.status, drill.services), ...killed];
   const watch = requireWatch(situation, runs, MOVE_WATCH_MS);
   return watch && (once(situation, { kind: 'measure' }) ?? watch);
+}
+
+/** The test needs a second node. In a cluster of two, it therefore follows the return of the lost one. */
+function testAddresses(situation: Situation): Next | undefined {
+  const hasSecondNode = listClientNodes(situation.present.status).length > 1;
+  return hasSecondNode ? once(situation, { kind: 'connect' }) : undefined;
 }
 
 /** The question may have been open for minutes. */
@@ -217,7 +229,9 @@ export function giveDrillBack(facts: DrillFacts, goal: DrillGoal, past: Past<Dri
     decideAftermath(input, { census, timeoutMs, advice: listLeftovers(situation) }, past);
   // The failover is proven, although the node is not back.
   const isProven =
-    past.attempts.some(({ action }) => action.kind === 'report') && findNewTrouble(situation) === undefined;
+    past.attempts.some(({ action }) => action.kind === 'report') &&
+    !past.attempts.some(({ action, result }) => action.kind === 'connect' && result.kind !== 'ok') &&
+    findNewTrouble(situation) === undefined;
   return (next.kind === 'done' && isProven && allowFailure(once(situation, { kind: 'record' }))) || next;
 }
 

@@ -9,9 +9,10 @@ import type { NodeTask, TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { Process, type Tracing } from '../base/process.ts';
 import type { SimHost } from './host.ts';
 
-/** Simulated agents print nothing, and simulated hosts have no systemd. */
+/** Simulated agents print nothing, and simulated hosts have no systemd and no sockets. */
 export function answerTask({ kind }: NodeTask): TaskAnswer {
   if (kind === 'inspect') return { kind: 'inspected', harms: [] };
+  if (kind === 'list-ports' || kind === 'connect') return { kind: 'ports', ports: [] };
   return kind === 'log' ? { kind, lines: [], isCut: false } : { kind: 'done' };
 }
 

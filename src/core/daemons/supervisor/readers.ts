@@ -32,6 +32,8 @@ function isForReaders(request: ClientRequest): boolean {
     case 'reload':
     case 'check':
     case 'inspect':
+    case 'list-ports':
+    case 'connect':
       return false;
     default:
       return unreachable(request);

@@ -201,6 +201,8 @@ function routeRequest(
     case 'reload':
     case 'check':
     case 'inspect':
+    case 'list-ports':
+    case 'connect':
       return [{ to: 'tasks', event: { kind, client, request, identity, body } }];
     // The recorder answers the first of these requests, and the supervisor the second.
     case 'events':

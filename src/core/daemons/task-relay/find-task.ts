@@ -2,20 +2,40 @@ import { findResourcePart } from '../../cib/resource-index.ts';
 import type { NodeTask, TaskMessage, TaskSubject } from '../../messages/node-tasks.ts';
 import { findBundleId, stripInstanceNumber } from '../../model/names.ts';
 import { isServiceUnit } from '../../model/service-units.ts';
-import { attribute, type XmlElement } from '../../xml/element.ts';
+import { attribute, childrenNamed, type XmlElement } from '../../xml/element.ts';
 
 /** Returns the task with the agent from the configuration, or the reason why the resource cannot have it. */
 export function findTask(
   cib: XmlElement | undefined,
-  { task: kind, resource: id, candidates = [] }: Extract<TaskMessage, { readonly kind: 'request' }>,
+  {
+    task: kind,
+    resource: id,
+    candidates = [],
+    ports = [],
+  }: Extract<TaskMessage, { readonly kind: 'request' }>,
 ): NodeTask | string {
   if (kind === 'check') return { kind };
   if (kind === 'inspect') return { kind, candidates };
+  if (kind === 'connect') {
+    const address = findAddress(cib, id);
+    return address === undefined ? `${id} is no configured address` : { kind, address, ports };
+  }
 
   const subject = findSubject(cib, id);
   if (subject === undefined) return `${id} is no configured primitive resource`;
   const isUnit = subject.agent !== undefined && isServiceUnit(subject.agent);
   return kind === 'reload' && !isUnit ? `${id} is no service of systemd` : { kind, ...subject };
+}
+
+/** Returns nothing if rules choose among several addresses. */
+function findAddress(cib: XmlElement | undefined, id: string): string | undefined {
+  const primitive = findResourcePart(cib, id)?.xml;
+  if (primitive?.name !== 'primitive') return undefined;
+
+  const [pair, ...others] = childrenNamed(primitive, 'instance_attributes')
+    .flatMap(set => childrenNamed(set, 'nvpair'))
+    .filter(entry => ['ip', 'ipv6addr'].includes(attribute(entry, 'name') ?? ''));
+  return pair !== undefined && others.length === 0 ? attribute(pair, 'value') : undefined;
 }
 
 /** Finds a primitive or a part of a bundle in the configuration, with its agent if that can be a systemd unit. Else returns undefined. */

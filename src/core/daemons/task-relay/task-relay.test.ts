@@ -15,7 +15,7 @@ const parsed = parseXml(`<cib><configuration>
   <nodes><node id="1" uname="a"/><node id="2" uname="b"/><node id="3" uname="off"/></nodes>
   <resources>
     <template id="base" class="systemd" type="worker@blue"/>
-    <group id="site"><primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/><primitive id="shop" class="service" type="shop"/></group>
+    <group id="site"><primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.9"/></instance_attributes></primitive><primitive id="shop" class="service" type="shop"/></group>
     <clone id="workers"><primitive id="worker" template="base"/></clone>
     <bundle id="box"><podman image="box"/></bundle>
   </resources>
@@ -108,6 +108,16 @@ class Relays {
 
   inspect(user = 'root'): void {
     const body = { kind: 'inspect', node: nodeName('b'), candidates: [CANDIDATE] } as const;
+    this.step('a', { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
+  }
+
+  connect(resource: string, user = 'root'): void {
+    const body = {
+      kind: 'connect',
+      node: nodeName('b'),
+      resource: resourceId(resource),
+      ports: [80, 443],
+    } as const;
     this.step('a', { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
   }
 
@@ -280,7 +290,7 @@ test('only the unit of a configured resource is reloaded', () => {
   ]);
 });
 
-for (const kind of ['reload', 'check'])
+for (const kind of ['reload', 'check', 'list-ports'])
   test(`under ACLs, a ${kind} needs the permission for a cleanup, also on a node without a history`, () => {
     const relays = new Relays();
     for (const node of ['b', 'far'])
@@ -323,6 +333,34 @@ test('no inspection is sent for a user who may not configure resources, or to a 
   assert.deepEqual(
     relays.replies.map(({ refusal }) => refusal),
     ['denied', 'unsupported'],
+  );
+  assert.deepEqual(relays.payloads, []);
+});
+
+test('a node connects to the address that the configuration gives a resource, and to no other', () => {
+  const relays = new Relays();
+  relays.connect('shop');
+  assert.deepEqual(relays.refusals, ['no-such-object: shop is no configured address']);
+
+  relays.connect('ip');
+  assert.deepEqual(
+    relays.executorRequests.map(({ task }) => task),
+    [{ kind: 'connect', address: '192.0.2.9', ports: [80, 443] }],
+  );
+  relays.answer({ kind: 'ports', ports: [443] });
+  assert.deepEqual(decodeTaskAnswer(relays.replies.at(-1).output), { kind: 'ports', ports: [443] });
+});
+
+test('no task about ports is sent for a user who may only read, or to a node of the release before', () => {
+  const relays = new Relays();
+  relays.connect('ip', 'sue');
+  relays.protocol = PROTOCOL.oldest;
+  relays.connect('ip');
+  relays.request('shop', 'b', { kind: 'list-ports' });
+
+  assert.deepEqual(
+    relays.replies.map(({ refusal }) => refusal),
+    ['denied', 'unsupported', 'unsupported'],
   );
   assert.deepEqual(relays.payloads, []);
 });

@@ -3,9 +3,9 @@
  * client's node checks the permission. The relay of the serving peer, which is that node or the holder of a remote node, finds the agent
  * in the CIB. Invariants:
  *
- * 1. Only a user who may configure resources gets a log or an inspection. Such a user can run programs as root anyway. A reload and a
- *    check need the permission for a cleanup on the node, which can cause more than either.
- * 2. A request for a log or a reload names a configured resource, never a unit or a path. A check is about the host, and names none.
+ * 1. Only a user who may configure resources gets a log or an inspection. Such a user can run programs as root anyway. The other tasks
+ *    need the permission for a cleanup on the node, which can cause more than any of them.
+ * 2. A request names a configured resource, never a unit, a path or an address. A check is about the host, and names none.
  *    An inspection describes resources that are not configured yet.
  * 3. Each request gets one reply within the time `peer` of `TASK_TIMEOUTS_MS`.
  * 4. At most one request of each kind is pending for each node, and its answer has at most `MAX_LOG_BYTES`.
@@ -25,6 +25,7 @@ import type { ClientReply, TaskRequest } from '../../messages/client.ts';
 import {
   encodeTaskAnswer,
   fitAnswer,
+  MAX_PORTS,
   refuseTask,
   TASK_TIMEOUTS_MS,
   type TaskAnswer,
@@ -84,6 +85,9 @@ export interface Env extends DaemonEnv {
 type Turn = MachineTurn<State, Effect, Env>;
 
 export const initial: State = { requestCount: 0, sent: new Map(), served: new Map(), hasExecutor: false };
+
+/** The release before drops these requests without an answer. */
+const NEW_TASKS: readonly TaskKind[] = ['inspect', 'list-ports', 'connect'];
 
 const LOG_DENIED: ClientReply = {
   ok: false,
@@ -199,7 +203,7 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
   const peer = readRemoteStates(cib).get(node)?.holder ?? node;
   const refusal = checkRoute(turn, { node, peer });
   if (refusal !== undefined) return toReply(refusal);
-  if (task === 'inspect' && !hasThisRelease(turn.env, peer))
+  if (NEW_TASKS.includes(task) && !hasThisRelease(turn.env, peer))
     return toReply(refuseTask('unsupported', `${peer} has yet to be upgraded`));
   const slot: Slot = `${task} ${node}`;
   if (turn.state.sent.has(slot)) return toReply(refuseSecondRequest(task, node));
@@ -212,7 +216,8 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
   updateState(turn, { requestCount, sent: withEntry(turn.state.sent, slot, sent) });
   const resource = 'resource' in body ? body.resource : '';
   const candidates = body.kind === 'inspect' && { candidates: body.candidates };
-  send(turn, peer, { kind: 'request', id, task, resource, node, ...candidates });
+  const ports = body.kind === 'connect' && { ports: body.ports.slice(0, MAX_PORTS) };
+  send(turn, peer, { kind: 'request', id, task, resource, node, ...candidates, ...ports });
   return undefined;
 }
 

@@ -1,7 +1,12 @@
 /** Passes a task to the daemon of a remote node, and reports the answers of tasks to `pacemakerd`. */
 
 import type { ExecutorRequest } from '../../../messages/executor.ts';
-import { refuseTask, refuseUnsupportedTask, type TaskAnswer } from '../../../messages/node-tasks.ts';
+import {
+  isRemoteTask,
+  refuseTask,
+  refuseUnsupportedTask,
+  type TaskAnswer,
+} from '../../../messages/node-tasks.ts';
 import type { Turn } from '../state.ts';
 import { type Connection, isRegistered, sendCommand } from './connection.ts';
 
@@ -9,8 +14,12 @@ export type TaskRequest = Extract<ExecutorRequest, { readonly kind: 'run-task' }
 
 export function requestRemoteTask(turn: Turn, connection: Connection, { id, task }: TaskRequest): void {
   const { node, daemon } = connection;
-  if (task.kind === 'inspect') {
-    reportTask(turn, id, refuseTask('unsupported', `${node} is a remote node, which performs no inspection`));
+  if (!isRemoteTask(task)) {
+    reportTask(
+      turn,
+      id,
+      refuseTask('unsupported', `${node} is a remote node, which does not perform the task ${task.kind}`),
+    );
   } else if (!isRegistered(connection)) {
     reportTask(turn, id, refuseTask('not-connected', `${node} is offline`));
   } else if (!daemon?.supportsOptions) {
