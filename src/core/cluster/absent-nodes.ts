@@ -62,11 +62,13 @@ export function updateAbsentNodes(
 ): AbsentNodes {
   const members = new Set(next.map(({ id }) => id));
   const absent = new Map([...nodes].filter(([id]) => !members.has(id)));
+
   const until = addDuration(now, computeRestartTime(reconnectTime));
   for (const node of previous) {
+    // A node whose pacemakerd has ended long before, and which then fails, must get no time: its fencing would be late.
     const departure = departures.get(node.id);
-    if (members.has(node.id) || departure === undefined || !isRecent(departure, now)) continue;
-    absent.set(node.id, { node, until });
+    const wasStoppedCleanly = departure !== undefined && isRecent(departure, now);
+    if (wasStoppedCleanly && !members.has(node.id)) absent.set(node.id, { node, until });
   }
   return { departures: new Map(), nodes: absent };
 }
@@ -85,6 +87,7 @@ export function addAbsences(
   absences: Absences,
   { now, reconnectTime }: Timing,
 ): AbsentNodes {
+  // The limit is this node's own, so that no greeting can postpone a fencing beyond it.
   const limit = computeRestartTime(reconnectTime);
   const added = absences.map(
     ({ node, remainingTime }) =>

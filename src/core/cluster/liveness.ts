@@ -44,6 +44,8 @@ function countSilence<Payload>(turn: Turn<Payload>): void {
   // Only an interval counts in which a frame of this process has returned. Otherwise Corosync is slow or forms a ring,
   // or this process was suspended itself.
   if (turn.state.processes.get(turn.state.self ?? '')?.silentTicks !== 0) return;
+
+  // An exclusion takes effect only when it arrives, so that all nodes drop the process at the same place in the order.
   const processes = new Map<ProcessKey, Process>();
   for (const [key, process] of turn.state.processes) {
     const silentTicks = process.silentTicks + 1;

@@ -58,6 +58,7 @@ export const fillNames = <Entry extends Omit<ConfiguredNode, 'votes'>>(
 export function selectUniqueNames(
   greetings: ReadonlyMap<ProcessKey, Greeting>,
 ): ReadonlyMap<ProcessKey, Greeting> {
+  // The established node comes first: a new host with a copied name must not displace the node that runs the services.
   const candidates = [...greetings.values()].sort(
     (left, right) =>
       Number(right.isEstablished) - Number(left.isEstablished) ||
@@ -80,8 +81,11 @@ export function identifyNodes(
   earlierNames: NamesById,
 ): Identities {
   const lists = greetings.map(({ configuredNodes }) => configuredNodes);
+
   // While an administrator adds a node, the nodes have different lists: the longest one is the newest.
   const longest = lists.reduce((selected, list) => (list.length > selected.length ? list : selected));
+
+  // Rule 4: the greetings come first. A new host can have the id of a former one, whose name is still in an old node list.
   const names = assignNames([
     ...greetings.map(({ node }) => node),
     ...longest,
@@ -89,6 +93,7 @@ export function identifyNodes(
     ...[...earlierNames].map(([id, name]) => ({ id, name })),
     ...ringMembers,
   ]);
+
   const getName = (id: NodeId) => names.get(id) ?? createPlaceholder(id);
   return {
     members: ringMembers.map(({ id }) => ({ id, name: getName(id) })),

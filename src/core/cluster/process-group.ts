@@ -26,7 +26,7 @@
 import { assert, unreachable } from '../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
 import { updateState } from '../base/turn.ts';
-import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
+import { type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
   recordDepartures,
@@ -34,6 +34,7 @@ import {
   returnDeadline,
   updateAbsentNodes,
 } from './absent-nodes.ts';
+import { getMembers, reportDepartures } from './departures.ts';
 import { greetAgain, greetIfDue } from './greetings.ts';
 import { checkLiveness, joinSignOfLife, livenessDeadline, transmitExclusion } from './liveness.ts';
 import { fillNames, identifyNodes, isNamed, selectUniqueNames } from './node-identity.ts';
@@ -66,6 +67,7 @@ export function step<Payload>(
 ): readonly [State<Payload>, readonly Effect<Payload>[]] {
   const turn: Turn<Payload> = { state, effects: [], env };
   handleEvent(turn, event);
+
   const { phase, pending, view, membership } = turn.state;
   assert(phase !== 'isolated' || pending.length === 0, 'an isolated node has received its own messages');
   assert(phase !== 'isolated' || membership?.quorate !== true, 'an isolated node has no quorum');
@@ -119,6 +121,8 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
 function connect<Payload>(turn: Turn<Payload>, self: ProcessKey): void {
   const { now, reconnectTime } = turn.env;
   updateState(turn, { ...NO_CONNECTION, self, lastTickAt: now, lastAliveAt: now });
+
+  // After an earlier membership, Corosync has been restarted and may not have found the other nodes yet: see `isSearching`.
   if (turn.state.membership !== undefined) updateState(turn, { searchEnd: addDuration(now, reconnectTime) });
   startIncarnation(turn);
 }
@@ -130,6 +134,9 @@ function startIncarnation<Payload>(turn: Turn<Payload>): void {
 
 function disconnect<Payload>(turn: Turn<Payload>): void {
   updateState(turn, { ...NO_CONNECTION, self: undefined, searchEnd: undefined });
+
+  // The daemons keep their membership for a while, so that a short restart of Corosync stops no service. A second loss of
+  // the connection does not extend that time, because the peers wait only so long for this node.
   if (turn.state.phase !== 'joined') return;
   updateState(turn, { phase: 'reconnecting', isolatedAt: addDuration(turn.env.now, turn.env.reconnectTime) });
 }
@@ -142,6 +149,9 @@ function isolate<Payload>(turn: Turn<Payload>, members: readonly Node[]): void {
   const { configuredNodes } = turn.env;
   reportMembership(turn, { members, peers: [name], quorate: false, configuredNodes });
   reportRingChange(turn, false);
+
+  // Rule 6. These messages follow the new membership: a daemon must not take their arrival as a proof that the peers have
+  // them.
   for (const payload of pending) turn.effects.push({ kind: 'message', from: name, payload });
 }
 
@@ -152,6 +162,8 @@ function sendPayload<Payload>(turn: Turn<Payload>, payload: Payload, to: NodeNam
   const { name } = turn.env.node;
   const isForSelf = to === undefined || to === name;
   if (phase === 'joined') transmit(turn, { kind: 'payload', payload, ...(to === undefined ? {} : { to }) });
+
+  // Rule 6: a message stays pending until it returns, because the connection can end before that.
   if (!isForSelf) return;
   if (phase === 'isolated') turn.effects.push({ kind: 'message', from: name, payload });
   else updateState(turn, { pending: [...pending, payload] });
@@ -165,6 +177,8 @@ function handleRing<Payload>(turn: Turn<Payload>, change: RingChange): void {
   const members = fillNames(change.members, names);
   // A new client receives the current ring, and may receive it again.
   if (ring === turn.state.ring) return;
+
+  // Rule 3: the next greeting says which messages this process has received up to this place in the order.
   const previous = view.id === '' ? '' : `${view.id}/${view.history}`;
   const absentNodes = updateAbsentNodes(
     turn.state.absentNodes,
@@ -172,6 +186,8 @@ function handleRing<Payload>(turn: Turn<Payload>, change: RingChange): void {
     turn.env,
   );
   updateState(turn, { ring, ringMembers: members, absentNodes, previous, isViewOutdated: true });
+
+  // Rule 7: the old membership continues until the last greeting, although some of its peers may be gone.
   if (turn.state.phase === 'joined') reportRingChange(turn, true);
   awaitGreetings(turn);
   greetIfDue(turn);
@@ -182,24 +198,37 @@ function handleProcesses<Payload>(
   { present, joined, ringChanged }: ProcessChange,
 ): void {
   const { processes, absentNodes } = turn.state;
+
+  // A process that leaves before its node can mean a restart of Corosync. One that leaves with its node means a failure.
   if (!ringChanged) {
     const departed = [...processes]
       .filter(([key, { hasSentFarewell }]) => !present.includes(key) && !hasSentFarewell)
       .map(([key]) => key);
     updateState(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
   }
+
+  // A restarted process can have its old key. It must not inherit the greeting or the exclusion of its predecessor.
   const created: Process = { isExcluded: false, hasSentFarewell: false, silentTicks: 0 };
-  const known = new Map([...processes].filter(([key]) => !joined.includes(key)));
-  updateState(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
+  const continuing = new Map([...processes].filter(([key]) => !joined.includes(key)));
+  updateState(turn, { processes: new Map(present.map(key => [key, continuing.get(key) ?? created])) });
+
   // Until the new ring is reported, no greeting counts.
-  if (ringChanged) updateState(turn, { ring: 0 });
-  else if (joined.length === 0) installIfComplete(turn);
-  else {
-    awaitGreetings(turn);
-    const slowJoinAt = turn.state.slowJoinAt ?? addDuration(turn.env.now, SLOW_JOIN);
-    if (turn.state.phase === 'joined') updateState(turn, { slowJoinAt });
-    greetAgain(turn);
+  if (ringChanged) {
+    updateState(turn, { ring: 0 });
+    return;
   }
+
+  // A departure needs no new greetings: the remaining processes have all received the same ones.
+  if (joined.length === 0) {
+    installIfComplete(turn);
+    return;
+  }
+
+  // The new process has received none of the earlier greetings, and must compute the same membership.
+  awaitGreetings(turn);
+  const slowJoinAt = turn.state.slowJoinAt ?? addDuration(turn.env.now, SLOW_JOIN);
+  if (turn.state.phase === 'joined') updateState(turn, { slowJoinAt });
+  greetAgain(turn);
 }
 
 const nodeIdOf = (key: ProcessKey): NodeId => nodeId(key.slice(0, key.indexOf(':')));
@@ -219,8 +248,10 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
   const process = turn.state.processes.get(from);
   if (process === undefined) return;
   if (process.silentTicks > 0) updateProcess(turn, from, { silentTicks: 0 });
+
   switch (frame.kind) {
     case 'greeting':
+      // The quorum in a late greeting is that of an earlier ring, which may have had more nodes.
       if (frame.ring !== turn.state.ring) break;
       updateProcess(turn, from, { greeting: frame, isExcluded: false });
       adoptAbsentNodes(turn, frame);
@@ -266,11 +297,17 @@ function handlePayload<Payload>(
   { to, payload }: PayloadFrame<Payload>,
 ): void {
   const { view, pending, self } = turn.state;
+
+  // The sender is excluded, refused, or not in a membership yet. The daemons must get messages only from their peers.
   const sender = view.processes.get(from);
   if (sender === undefined) return;
+
+  // A message for another node counts, too. Otherwise two members of one view would have different histories.
   const history = (Math.imul(view.history, 31) + Number(sender.node.id)) | 0;
-  const isReceiver = to === undefined || to === turn.env.node.name;
   updateState(turn, { view: { ...view, history } });
+
+  // Corosync keeps the order of one sender, so a message of this process is its oldest pending one.
+  const isReceiver = to === undefined || to === turn.env.node.name;
   if (isReceiver && from === self) updateState(turn, { pending: pending.slice(1) });
   if (isReceiver) turn.effects.push({ kind: 'message', from: sender.node.name, payload });
 }
@@ -280,14 +317,18 @@ function handlePayload<Payload>(
 /** Rule 1: changes the membership when all processes have sent their greeting. */
 function installIfComplete<Payload>(turn: Turn<Payload>): void {
   const { processes, self = '', ring, phase, incarnation } = turn.state;
+
+  // An excluded process hangs, so a membership that waited for its greeting might never come.
   const greetings = new Map<ProcessKey, Greeting>();
   for (const [key, { greeting, isExcluded }] of processes) {
     if (isExcluded) continue;
     if (greeting === undefined) return;
     greetings.set(key, greeting);
   }
+
   // After an exclusion this process waits for its new greeting.
   if (ring === 0 || greetings.get(self)?.incarnation !== incarnation) return;
+
   const compatible = selectUniqueNames(selectCompatible(greetings));
   logRefused(turn, greetings, compatible);
   if (!compatible.has(self)) {
@@ -295,13 +336,19 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
     isolate(turn, [turn.env.node]);
     return;
   }
+
+  // Rule 2: Corosync reports quorum to each node at another time. Only the greetings give all nodes the same result.
   const quorate = [...compatible.values()].every(greeting => greeting.quorate);
   if (quorate && isSearching(turn)) return;
+
   if (phase === 'reconnecting') {
     // A restarted Corosync is alone at first. Services continue until it has had the time to find the other nodes.
     if (processes.size === 1 && !quorate && !isIsolationDue(turn)) return;
+
+    // This node has missed the messages of its peers, so the daemons must see these leave before they join again.
     isolate(turn, turn.state.membership?.members ?? [turn.env.node]);
   }
+
   install(turn, compatible, quorate);
 }
 
@@ -325,18 +372,22 @@ function install<Payload>(
     .sort()
     .join();
   if (id === turn.state.view.id) return;
+
   const greetings = [...processes.values()];
   assert(processes.has(turn.state.self ?? ''), 'a process is in its own membership');
   assert(
     greetings.every(({ ring }) => ring === turn.state.ring),
     'a membership has the greetings of one ring',
   );
+
   const { members, configuredNodes } = identifyNodes(turn.state.ringMembers, greetings, turn.state.names);
   const names = new Map([...turn.state.names, ...greetings.map(({ node }) => [node.id, node.name] as const)]);
   updateState(turn, { ringMembers: members, names });
   const peers = [...new Set(greetings.map(({ node }) => node.name))].sort();
+
   // A member that the daemons do not see may have a newer CIB.
   const hasQuorum = quorate && (members.every(isNamed) || hasMajority(peers, configuredNodes));
+
   reportDepartures(turn, processes, hasQuorum);
   updateState(turn, {
     phase: 'joined',
@@ -347,66 +398,15 @@ function install<Payload>(
   reportRingChange(turn, false);
 }
 
-/** An absent node may have returned with another id. */
-const getMembers = <Payload>({ ringMembers, absentNodes }: State<Payload>): readonly Node[] => [
-  ...ringMembers,
-  ...[...absentNodes.nodes.values()]
-    .map(({ node }) => node)
-    .filter(({ name }) => !ringMembers.some(member => isSameNodeName(member.name, name))),
-];
-
-/** Rule 3: reports processes and nodes as left that were restarted, or have another history or id. */
-function reportDepartures<Payload>(
-  turn: Turn<Payload>,
-  next: ReadonlyMap<ProcessKey, Greeting>,
-  quorate: boolean,
-): void {
-  const { view, previous, isViewOutdated, membership, self } = turn.state;
-  const restartedNodes = updateBoots(turn, next);
-  const continuing = new Set<NodeName>([turn.env.node.name]);
-  for (const [key, greeting] of next) {
-    const isSameProcess = view.processes.get(key)?.incarnation === greeting.incarnation;
-    if (isSameProcess && (!isViewOutdated || greeting.previous === previous))
-      continuing.add(greeting.node.name);
-  }
-  if (membership === undefined) return;
-  const hasRejoined = [...next].some(
-    ([key, { node }]) => key !== self && membership.peers.includes(node.name) && !continuing.has(node.name),
-  );
-  const hasNewId = ({ id, name }: Node) =>
-    turn.state.ringMembers.some(node => node.name === name && node.id !== id);
-  const members = membership.members.filter(node => !restartedNodes.has(node.id) && !hasNewId(node));
-  if (!hasRejoined && members.length === membership.members.length) return;
-  const peers = membership.peers.filter(name => continuing.has(name));
-  // Whether the remaining nodes had quorum is unknown. A majority of them certainly had it.
-  const hadQuorum = membership.quorate && 2 * peers.length > membership.peers.length;
-  reportMembership(turn, { ...membership, members, peers, quorate: quorate && hadQuorum });
-}
-
-/** Records the boot ids of the ring's nodes. Returns those that have another one than before. */
-function updateBoots<Payload>(
-  turn: Turn<Payload>,
-  next: ReadonlyMap<ProcessKey, Greeting>,
-): ReadonlySet<NodeId> {
-  const members = new Set(getMembers(turn.state).map(({ id }) => id));
-  const boots = new Map([...turn.state.boots].filter(([id]) => members.has(id)));
-  const restarted = new Set<NodeId>();
-  for (const { node, boot } of next.values()) {
-    const previous = boots.get(node.id);
-    if (previous !== undefined && previous !== boot) restarted.add(node.id);
-    boots.set(node.id, boot);
-  }
-  updateState(turn, { boots });
-  return restarted;
-}
-
 // Silent processes
 
 function handleTick<Payload>(turn: Turn<Payload>): void {
   if (isIsolationDue(turn)) {
     isolate(turn, [turn.env.node]);
+    // A restarted Corosync that is still alone has had its time, so its membership counts now.
     installIfComplete(turn);
   }
+
   const { slowJoinAt } = turn.state;
   if (slowJoinAt !== undefined && slowJoinAt <= turn.env.now) reportRingChange(turn, true);
   endSearchIfDue(turn);
@@ -426,6 +426,8 @@ function removeOverdueAbsentNodes<Payload>(turn: Turn<Payload>): void {
   const remaining = removeOverdueNodes(absentNodes, turn.env.now);
   if (remaining.nodes.size === absentNodes.nodes.size) return;
   updateState(turn, { absentNodes: remaining });
+
+  // An absent node that has not returned in time is no member any more. The daemons then treat it as lost.
   if (membership === undefined) return;
   const members = membership.members.filter(
     ({ id }) => !absentNodes.nodes.has(id) || remaining.nodes.has(id),
@@ -439,6 +441,9 @@ function exclude<Payload>(turn: Turn<Payload>, key: ProcessKey, incarnation: str
   // The process has rejoined since.
   if (process.greeting !== undefined && process.greeting.incarnation !== incarnation) return;
   updateProcess(turn, key, { isExcluded: true });
+
+  // The peers drop the messages of this process from this place in the order. With a new incarnation, it rejoins
+  // like a restarted process, and a second exclusion of the old one cannot hit it.
   if (key === turn.state.self) {
     log(turn, 'warning', 'this process did not respond and was excluded from the cluster; it rejoins');
     startIncarnation(turn);
@@ -446,6 +451,7 @@ function exclude<Payload>(turn: Turn<Payload>, key: ProcessKey, incarnation: str
     greetIfDue(turn);
     return;
   }
+
   const name = process.greeting?.node.name ?? key;
   log(turn, 'warning', `pacemakerd on ${name} does not respond and is excluded`);
   installIfComplete(turn);

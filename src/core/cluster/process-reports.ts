@@ -21,10 +21,13 @@ export function reportMembership<Payload>(
   report: Omit<Membership, 'restartTime'>,
 ): void {
   const restartTime = computeRestartTime(turn.env.reconnectTime);
+
+  // The daemons address nodes by name. So a member without a name is left out, and so is another host with this node's name.
   const self = turn.env.node;
   const members = report.members.filter(
     node => isNamed(node) && (node.id === self.id || !isSameNodeName(node.name, self.name)),
   );
+
   const membership = { ...report, members: sortByName(members), restartTime };
   if (areEqual(turn.state.membership, membership)) return;
   updateState(turn, { membership });
@@ -34,6 +37,7 @@ export function reportMembership<Payload>(
 const areEqual = (left: Membership | undefined, right: Membership): boolean =>
   JSON.stringify(left) === JSON.stringify(right);
 
+/** Logs why a process is not in the membership, once for each of its incarnations. */
 export function logRefused<Payload>(
   turn: Turn<Payload>,
   greetings: ReadonlyMap<ProcessKey, Greeting>,
@@ -41,6 +45,7 @@ export function logRefused<Payload>(
 ): void {
   const [member] = compatible.values();
   if (member === undefined || greetings.size === compatible.size) return;
+
   const refused = new Set(turn.state.refused);
   const outdated = [...greetings.values()].find(
     ({ protocol }) => protocol.version < turn.env.protocol.oldest,
@@ -49,6 +54,7 @@ export function logRefused<Payload>(
     outdated === undefined
       ? 'Install the same release on all nodes'
       : `The release on ${outdated.node.name} is too old: stop Pacemaker there, and install this one`;
+
   for (const [key, { incarnation, node, protocol }] of greetings) {
     if (compatible.has(key) || refused.has(incarnation)) continue;
     refused.add(incarnation);

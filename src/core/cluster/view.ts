@@ -40,15 +40,17 @@ export function updateView(
 ): View {
   const members = new Map(report.members.map(({ name, id }) => [name, id]));
   const peers = new Set(report.peers);
+
   const graceEnds = new Map<NodeName, Instant>();
   for (const name of members.keys()) {
     if (peers.has(name)) continue;
     // If this `pacemakerd` is new itself, that of a new member may have been replaced at the same time.
     const isNew = previous.peers.has(name) || !previous.members.has(name);
+    // A running grace period keeps its end. Otherwise each change of the membership would postpone the node's fencing.
     const graceEnd = isNew ? addDuration(now, gracePeriod) : previous.graceEnds.get(name);
     if (graceEnd !== undefined) graceEnds.set(name, graceEnd);
   }
-  return { members, peers, graceEnds: graceEnds, quorate: report.quorate };
+  return { members, peers, graceEnds, quorate: report.quorate };
 }
 
 export const findJoinedPeers = (previous: View, next: View): readonly NodeName[] =>
