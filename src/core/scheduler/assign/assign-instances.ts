@@ -32,6 +32,9 @@ export function assignInstances(
   collective.allowedNodes.resetCounts();
   const available = countAvailableNodes(collective);
   const evenShare = Math.max(available > 0 ? Math.floor(total / available) : 0, 1);
+
+  // Running instances keep their nodes first. Otherwise a stopped instance could take such a node, and the running one would
+  // have to move. A node keeps only its even share, so that the instances spread when a node returns.
   let assigned = 0;
   for (const instance of instances) {
     if (assigned >= total) break;
@@ -44,11 +47,14 @@ export function assignInstances(
       assigned += 1;
     }
   }
+
   // Even beyond `total`: otherwise another instance would get the node, the place or the promoted role of such an instance.
   for (const instance of followsRule(collective.cluster.status, 'blocked-instance-stays') ? instances : []) {
     if (instance.isAssigned || !cannotStop(instance)) continue;
     if (assignInstance(instance, undefined, perNode) !== undefined) assigned += 1;
   }
+
+  // The other instances get the best nodes that are left. Those beyond `total` get none, and stop.
   for (const instance of instances) {
     if (instance.isAssigned) continue;
     if (assigned >= total) addNodeScore(instance, undefined, MINUS_INFINITY, 'all-instances-placed');
@@ -91,21 +97,29 @@ function assignToCurrentNode(
   if (parent === undefined) return false;
   const candidate = instance.allowedNodes.peek(current);
   if (candidate === undefined || !isEligible(candidate)) return false;
+
+  // Each try counts its node as used in the parent's table, which reserves it. The tries work on a copy of that table,
+  // because only the successful one may count in the end.
   const backup = saveCandidates(instance);
   const parentAllowed = parent.allowedNodes;
   setAllowed(parent, parentAllowed.copy());
+
   let chosen: Node | undefined;
   for (let reserved = 0; reserved < remaining; reserved += 1) {
     chosen = assignInstance(instance, current, perNode);
     if (chosen === current) break;
+
+    // The try has added bans and colocation scores, which the next one would add a second time.
     restoreCandidates(instance, backup);
     if (chosen === undefined) {
+      // The instance has found no node. The last pass of `assignInstances` decides whether it stops.
       instance.isAssigned = false;
       break;
     }
     unassign(instance);
     chosen = undefined;
   }
+
   setAllowed(parent, parentAllowed);
   if (chosen === undefined) return false;
   countOnParent(instance, chosen);
@@ -113,6 +127,7 @@ function assignToCurrentNode(
 }
 
 function assignInstance(instance: Resource, prefer: Node | undefined, perNode: number): Node | undefined {
+  // A cycle of colocations has led back to this instance.
   if (instance.isAssigning) return undefined;
   banUnusableNodes(instance, perNode);
   const chosen = assignResource(instance, prefer, prefer === undefined);
@@ -165,22 +180,32 @@ export function createInstanceComparison(): (left: Resource, right: Resource) =>
 type ColocatedScores = Map<Resource, number>;
 
 function compareInstances(left: Resource, right: Resource, scores: ColocatedScores): number {
+  // An instance that is active on several nodes needs a recovery, so one with a single node comes before it.
   const leftCount = getActiveNodes(left).length;
   const rightCount = getActiveNodes(right).length;
   if (leftCount > 0 && rightCount > 0 && leftCount !== rightCount) return leftCount - rightCount;
+
+  // An instance that is banned from its node cannot keep it, and comes even after the stopped ones.
   const leftNode = findAllowedNode(left);
   const rightNode = findAllowedNode(right);
   const isLeftAllowed = leftNode !== undefined || leftCount === 0;
   const isRightAllowed = rightNode !== undefined || rightCount === 0;
   if (isLeftAllowed !== isRightAllowed) return isLeftAllowed ? -1 : 1;
+
   if (left.priority !== right.priority) return right.priority - left.priority;
+
+  // Running instances come before stopped ones. With a lower `clone-max`, the last ones are those that get no node.
   if (leftNode === undefined && rightNode === undefined) return 0;
   if (leftNode === undefined) return 1;
   if (rightNode === undefined) return -1;
   const byNode = compareNodes(left, right, { leftNode, rightNode });
   if (byNode !== 0) return byNode === BOTH_NOT_ALLOWED ? 0 : byNode;
+
+  // A failed instance has to stop in any case, so the healthy one keeps its place.
   const leftFailed = hasFlagInTree(left, 'failed');
   if (leftFailed !== hasFlagInTree(right, 'failed')) return leftFailed ? 1 : -1;
+
+  // The instance whose node the colocated resources prefer is kept first, so that these need not move.
   const byColocation =
     getColocatedScore(right, rightNode, scores) - getColocatedScore(left, leftNode, scores);
   return byColocation || compareInstanceNumbers(left, right);
@@ -223,6 +248,8 @@ function sumColocatedScores(instance: Resource, node: Node): number {
   const thisWith = listThisWithColocations(instance);
   const withThis = listWithThisColocations(instance);
   if (thisWith.length === 0 && withThis.length === 0) return node.defaultCandidate.score;
+
+  // The table has only the current node: the scores of other nodes do not matter for the order of the instances.
   let table = CandidateTable.fromShared([node.defaultCandidate]);
   for (const colocation of thisWith) {
     table = addSourceScores(instance, colocation.primary, table, { colocation, nonnegative: false });

@@ -51,11 +51,14 @@ export function assignTo(
     }
     return changed;
   }
+
   let chosen: Node | undefined = candidate?.node;
   if (!force && candidate !== undefined && !canRunOn(resource, candidate)) {
     if (stopIfFail) resource.nextRole = 'Stopped';
     chosen = undefined;
   }
+
+  // A resource can be assigned a second time. Its earlier node must get the capacity and the count back first.
   const changed = resource.assignedNode !== chosen;
   unassign(resource);
   resource.isAssigned = true;
@@ -64,6 +67,8 @@ export function assignTo(
     if (stopIfFail) stopScheduledActions(resource);
     return changed;
   }
+
+  // The resources that are assigned later see this node as more loaded.
   resource.assignedNode = chosen;
   resource.assignedScore = candidate?.score ?? 0;
   chosen.resourceCount += 1;
@@ -79,6 +84,7 @@ const canRunOn = (resource: Resource, candidate: Candidate): boolean =>
   candidate.score >= 0 &&
   (isAvailable(candidate) || isGuestNode(candidate.node));
 
+/** The exit status that a monitor of the role Stopped expects. That monitor must continue for a resource without a node. */
 const NOT_RUNNING = '7';
 
 /** Adjusts existing actions of a resource that has no node: it must stop, and cannot start or be monitored. */

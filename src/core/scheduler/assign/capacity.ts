@@ -1,10 +1,12 @@
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 
+/** Pacemaker's capacities are signed integers of 32 bits. */
 const LIMIT = 0x7fff_ffff;
 
 /** Negative if the first node has more free capacity, counted by utilization attributes. */
 export function compareCapacities(left: Node, right: Node): number {
+  // Each attribute has one vote, whatever its amount: cores and megabytes cannot be added.
   let result = 0;
   for (const [name, available] of left.capacity)
     result += Math.sign((right.capacity.get(name) ?? 0) - available);

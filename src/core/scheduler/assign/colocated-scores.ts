@@ -49,6 +49,7 @@ export function addColocatedScores(
 ): CandidateTable | undefined {
   const start = startVisit(source, { last: nodes === undefined });
   if (start === undefined) return nodes;
+
   const { resource, group } = start;
   const table = (nodes ?? resource.allowedNodes).copy();
   const nextTransfer: ScoreTransfer = {
@@ -56,11 +57,16 @@ export function addColocatedScores(
     target: nodes === undefined ? resource : transfer.target,
     active: true,
   };
+
+  // A dependent that could run on none of the nodes is ignored, with its own dependents. Otherwise it would stop its
+  // primary.
   const added = nodes === undefined ? checkOwnScores(table) : addSourceScores(resource, table, transfer);
   if (added === 'nothing' && transfer.active) {
     endVisit(start);
     return nodes;
   }
+
+  // A cached sum (`all`) has the scores of the further dependents already.
   const colocations = added === 'own' ? listNextColocations(resource, transfer) : [];
   const stack: VisitedSource[] = [{ resource, group, transfer: nextTransfer, colocations, next: 0 }];
   for (let current = stack[0]; current !== undefined; current = stack[stack.length - 1]) {
@@ -75,6 +81,8 @@ export function addColocatedScores(
     endVisit(current);
     stack.pop();
   }
+
+  // The caller keeps its table if no score has changed: a new one would make the cached sums stale.
   if (nodes === undefined || !table.isUnmodified) return table;
   nodes.copyCount = table.copyCount;
   return nodes;
@@ -165,6 +173,7 @@ function addMatchingScores(nodes: CandidateTable, source: Resource, transfer: Sc
   const { colocation, target } = transfer;
   if (colocation === undefined || target === undefined) return hasEligibleNode(nodes);
   const bestScore = indexBestScores(colocation, source, target);
+
   const changes: ScoreChange[] = [];
   let isAnyEligible = false;
   const { size } = nodes;
@@ -172,20 +181,21 @@ function addMatchingScores(nodes: CandidateTable, source: Resource, transfer: Sc
     const candidate = nodes.peekAt(index);
     const delta = calculateDelta(candidate, bestScore(candidate), colocation, transfer);
     if (delta !== 0) changes.push({ index, delta });
-    const score =
-      delta === 'clamped'
-        ? CLAMPED_TO_ONE
-        : delta === 0
-          ? candidate.score
-          : sumScores(delta, candidate.score);
-    isAnyEligible ||= score >= 0 && isAvailable(candidate);
+    isAnyEligible ||= predictScore(candidate, delta) >= 0 && isAvailable(candidate);
   }
+
+  // The changes are applied only now, all or none: a dependent must not take the last node from its primary.
   if (!isAnyEligible && transfer.active) return false;
   for (const { index, delta } of changes) {
     if (delta === 'clamped') clampToOne(nodes.getAt(index), colocation);
     else addToScore(nodes.getAt(index), delta, colocation);
   }
   return isAnyEligible;
+}
+
+function predictScore({ score }: Readonly<Candidate>, delta: ScoreChange['delta']): number {
+  if (delta === 'clamped') return CLAMPED_TO_ONE;
+  return delta === 0 ? score : sumScores(delta, score);
 }
 
 function calculateDelta(
@@ -196,9 +206,13 @@ function calculateDelta(
 ): ScoreChange['delta'] {
   if (factor < 0 && best < 0 && getsNoBonus(colocation, best)) return 0;
   if (candidate.score === CLAMPED_TO_ONE) return 0;
+
   const delta = scaleScore(factor, best);
   if (!nonnegative || sumScores(delta, candidate.score) >= 0) return delta;
-  return candidate.score > 0 ? 'clamped' : candidate.score < 0 ? delta : 0;
+
+  // A negative score would ban the node. With `nonnegative`, a dependent may only make it less preferred.
+  if (candidate.score > 0) return 'clamped';
+  return candidate.score < 0 ? delta : 0;
 }
 
 /** Records parts that add up to 1, the final score. INFINITY is replaced, because nothing can be subtracted from it. */
@@ -226,9 +240,12 @@ function isAllowedOnOneNode(resource: Resource): boolean {
 }
 
 function scaleScore(factor: number, value: number): number {
+  // Pacemaker multiplies with single precision. Doubles would give some scores that differ by 1.
   const exact = Math.fround(Math.fround(factor) * value);
   const rounded = Math.trunc(exact < 0 ? exact - 0.5 : exact + 0.5);
   if (rounded !== 0 || value === 0) return rounded;
+
+  // A weak colocation must not be rounded away: it still decides between equal nodes.
   return factor > 0 ? 1 : factor < 0 ? -1 : 0;
 }
 
@@ -247,6 +264,9 @@ function indexBestScores(colocation: Colocation, source: Resource, target: Resou
       return candidate !== undefined && isAvailable(candidate) ? candidate.score : MINUS_INFINITY;
     };
   }
+
+  // With an attribute such as a rack, the source can follow the target to any node of that rack, and would take the best
+  // one.
   const best = new Map<string, number>();
   candidates.each(candidate => {
     if (candidate.score <= MINUS_INFINITY || !isAvailable(candidate)) return;

@@ -86,7 +86,11 @@ function insertAll(
 /** Whether the node scores of the dependent influence the assignment of the primary (`influence`). */
 export function hasInfluence(colocation: Colocation, primary: Resource = colocation.primary): boolean {
   const { dependent } = colocation;
+
+  // The connection of a bundle can run on another node than its container, so it must not move a healthy container.
   if (dependent.flags.nestingAllowed && !primary.flags.failed && primary.activeOn.length === 1) return false;
+
+  // `influence=false` only protects a running primary from a move. A stopped one still starts where its dependents can run.
   return colocation.influence || primary.activeOn.length === 0;
 }
 
@@ -141,29 +145,37 @@ const matchesRole = (resource: Resource, role: Role): boolean =>
 export function applyToNodeScores({ dependent, primary, colocation }: ColocationUse): void {
   const { attribute, score } = colocation;
   const primaryNode = primary.assignedNode;
+
+  // A primary that runs nowhere leaves no node to avoid.
   if (primaryNode === undefined && score < 0) return;
+
   const comparesIdentity =
     attribute === NODE_NAME_ATTRIBUTE && canCompareNodes(dependent) && canCompareNodes(primary);
   const value =
     primaryNode === undefined || comparesIdentity
       ? undefined
       : getColocationValue(primaryNode, attribute, primary);
+  const isWithPrimary = (node: Node): boolean =>
+    comparesIdentity
+      ? node === primaryNode
+      : isSameValue(getColocationValue(node, attribute, dependent), value);
+
   const table = dependent.allowedNodes.copy();
   const { size } = table;
   for (let i = 0; i < size; i += 1) {
     const { node } = table.peekAt(i);
     if (primaryNode === undefined) {
+      // No node has the primary. With INFINITY, this stops the dependent.
       addToScore(table.getAt(i), -score, colocation);
-    } else if (
-      comparesIdentity
-        ? node === primaryNode
-        : isSameValue(getColocationValue(node, attribute, dependent), value)
-    ) {
+    } else if (isWithPrimary(node)) {
+      // A mandatory colocation bans the other nodes instead, and leaves the dependent's own scores as they are.
       if (score < INFINITY) addToScore(table.getAt(i), score, colocation);
     } else if (score >= INFINITY) {
       banCandidate(table.getAt(i), colocation);
     }
   }
+
+  // An optional colocation is only a preference. It is dropped if it would leave the dependent without a node.
   if (isMandatory(colocation) || hasEligibleNode(table)) setAllowed(dependent, table);
 }
 
@@ -173,18 +185,23 @@ export function applyToPriority({ dependent, primary, colocation }: ColocationUs
   if (primary.assignedNode !== undefined && colocation.primaryRole !== 'Unknown') {
     if (colocation.primaryRole !== getRoleResource(primary).nextRole) return 0;
   }
+
   const { attribute } = colocation;
   const dependentValue = getColocationValue(dependent.assignedNode, attribute, dependent);
   const primaryNode = primary.assignedNode;
   const primaryValue =
     primaryNode === undefined ? undefined : getColocationValue(primaryNode, attribute, primary);
+
   let sign = 1;
   if (!isSameValue(dependentValue, primaryValue)) {
+    // Away from the primary, only a mandatory colocation of the promoted role has an effect: it forbids the promotion.
     if (colocation.score !== INFINITY || colocation.dependentRole !== 'Promoted') return 0;
     sign = -1;
   } else if (colocation.dependentRole === 'Unpromoted') {
+    // A preference for the unpromoted role on this node is one against the promotion.
     sign = -1;
   }
+
   const delta = sign * colocation.score;
   dependent.priority = sumScores(delta, dependent.priority);
   return delta;

@@ -21,8 +21,13 @@ export const listArrivals = ({ status, resources }: Cluster): readonly Arrival[]
 
 function listArrivalsOf(resource: Resource): readonly Arrival[] {
   const { partialMigration, danglingMigrations, activeOn, flags, children, launcher } = resource;
+
+  // After `migrate_to`, the migration is partial. After `migrate_from`, it is dangling: only the stop on the source is
+  // missing.
   const { source, target } = partialMigration ?? { source: danglingMigrations[0], target: activeOn[0] };
   if (source === undefined || target === undefined) return children.flatMap(listArrivalsOf);
+
+  // A failure, or the loss of the source, needs the ordinary recovery.
   if (flags.failed || !flags.migratable || source.unclean) return [];
   // The migration of a guest ends with that of its connection, which could not follow the machine again before.
   if (flags.remoteConnection && (!launcher?.activeOn.includes(target) || launcher.flags.failed)) return [];

@@ -11,11 +11,15 @@ import { addNodeScore, hasEligibleNode, isEligible } from './node-scores.ts';
 export function banInsufficientCapacity(resource: Resource): Node | undefined {
   if (resource.cluster.status.options.placementStrategy === 'default') return undefined;
   if (!hasEligibleNode(resource.allowedNodes)) return undefined;
+
+  // Suppose a small address takes a small node. The large database that must run with it could then run nowhere.
   const needs = sumColocatedNeeds(resource);
   if (resource.allowedNodes.some(candidate => isEligible(candidate) && hasCapacity(candidate.node, needs))) {
     banNodesWithout(resource, needs);
     return undefined;
   }
+
+  // No node has room for all. The resource runs nevertheless, and on the largest node the others have the best chance.
   const largest = findLargestNode(resource);
   const ownNeeds = new Map<string, number>();
   addNeeds(ownNeeds, resource, 1);
