@@ -23,9 +23,15 @@ export function applyOrderings(cluster: Cluster): void {
       relateSecondTask(ordering.firstAction, ordering.secondResource, ordering);
     else relate(ordering.firstAction, ordering.secondAction, ordering.flags, ordering.origin);
   }
+
+  // A start that cannot run also blocks the resources that must run with it, even without an order constraint.
   for (const action of listNewestFirst(cluster)) updateBlockedDependents(action);
+
+  // The probes follow the relations of the other actions, so those must exist by now.
   orderProbes(cluster);
   for (const action of listNewestFirst(cluster)) updateActionForOrderings(action);
+
+  // The search for loops needs the final flags: only actions that are in the graph can wait for each other.
   disableInvalidInputs(cluster);
   if (cluster.status.options.placementStrategy !== 'default') disableLoopsOfStarts(cluster);
 }
@@ -46,6 +52,7 @@ function applyToFirstTask(first: Resource, ordering: Ordering): void {
     applyToFirstAction(firstAction, ordering);
     return;
   }
+
   const actions = findOrderedActions(first, firstTask);
   for (const action of actions) applyToFirstAction(action, ordering);
   if (actions.length > 0 || first === secondResource) return;
@@ -62,6 +69,8 @@ function applyToFirstAction(action: Action, ordering: Ordering): void {
 /** Creates the missing first action as an optional one, so that its absence does not block the second action. */
 function scheduleFirstAction(resource: Resource, task: string): Action | undefined {
   const role = getHighestRole(resource, 'current');
+
+  // A resource that has the resulting role already needs no such action.
   if (role === 'Stopped' && task === 'stop') return undefined;
   if (role === 'Unpromoted' && task === 'demote') return undefined;
   const actualTask = task === 'lrm_delete' ? 'delete' : task;
@@ -71,7 +80,10 @@ function scheduleFirstAction(resource: Resource, task: string): Action | undefin
 function relateSecondTask(first: Action | undefined, resource: Resource, ordering: Ordering): void {
   const { secondTask, secondAction, origin } = ordering;
   let { flags } = ordering;
+
+  // The stop on the source of a finished migration must not cause a start: the resource runs on the target already.
   if (first?.resource === resource && is(first, ACTION.migrationAbort)) flags &= ~ORDER.firstImpliesThen;
+
   if (first === undefined && !has(flags, ORDER.firstImpliesThen)) return;
   if (secondAction !== undefined) {
     relateOrBlock(first, secondAction, flags, origin);
@@ -124,6 +136,7 @@ function disableLoopsOfStarts(cluster: Cluster): void {
       disabled.push([action, input]);
     }
   }
+
   const stillInLoop = disabled.filter(([start]) => start.inputs.some(input => hasLoop(start, input)));
   for (const [, input] of stillInLoop) input.flags = ORDER.ifOnSameNodeOrTarget;
 }

@@ -22,12 +22,17 @@ export const canBlockDependents = (action: Action): boolean =>
 export function* blockDependents(action: Action): Generator<Action> {
   if (!canBlockDependents(action) || action.resource === undefined) return;
   const isStart = action.task === 'start';
+
+  // Colocations name the whole group, clone or bundle. Its dependents are blocked only if none of its members can start: a
+  // clone with one blocked instance still runs elsewhere.
   let top = getTopResource(action.resource);
   if (top.parent !== undefined) top = top.parent;
   const { dependents, runnableMembers } = getBlockedTop(top);
   if (dependents.length === 0 || hasRunnableMember(top, action.task, runnableMembers)) return;
+
   for (const colocation of dependents) {
     const { primaryRole, dependent, dependentRole } = colocation;
+    // A primary that cannot be promoted still runs, which is enough for a colocation with any other role.
     if (!isStart && primaryRole !== 'Promoted') continue;
     const cause = { action, origin: colocation };
     yield* blockTask(dependent, dependentRole === 'Promoted' ? 'promote' : 'start', cause);

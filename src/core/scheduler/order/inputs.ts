@@ -11,12 +11,18 @@ export function belongsInGraph(action: Action): boolean {
   if (!is(action, ACTION.runnable)) return false;
   if (is(action, ACTION.optional) && !is(action, ACTION.alwaysInGraph)) return false;
   if (action.task === 'clear_failcount' && isLastSignOfFailure(action)) return false;
+
+  // The cluster does not change an unmanaged resource, but still probes and monitors it.
   const { resource, node } = action;
   if (resource !== undefined && !resource.flags.managed && action.task !== 'monitor') {
     if (action.interval === 0 && !isShieldedAction(action)) return false;
   }
+
+  // A pseudo-action needs no node, and a fencing or a shutdown must also happen for a node that is not healthy.
   if (is(action, ACTION.pseudo) || action.task === 'stonith' || action.task === 'do_shutdown') return true;
   if (node === undefined) return false;
+
+  // A guest node that is offline now can start within this transition, so its actions stay.
   if (is(action, ACTION.runsOnDc) || (isGuestNode(node) && !node.remoteReset)) return true;
   return node.online && !node.unclean;
 }
@@ -44,17 +50,26 @@ export function isInputInGraph(action: Action, input: Relation): boolean {
   if (input.inGraph) return true;
   const { first, flags } = input;
   if (flags === ORDER.none) return false;
+
+  // An unrunnable action never completes. A mere sequence does not wait for it, nor does an action that needs only some of
+  // its inputs, or one whose migration has become a stop and a start.
   const runnable = is(first, ACTION.runnable);
   if (!runnable && (!changesActions(input) || has(flags, ORDER.minRunnable))) return false;
   if (!runnable && has(flags, ORDER.unmigratableThenBlocks)) return false;
+
+  // In a migration, the stop comes after the resource has arrived on the target. Other relations order the steps of the
+  // migration instead.
   const isMigration = is(first, ACTION.migratable);
   if (isMigration && has(flags, ORDER.ifFirstUnmigratable)) return false;
   if (isMigration && flags === ORDER.ordered && first.key.endsWith('_stop_0')) return false;
+
+  // These relations, for capacity and for anti-colocations, matter only between actions on one node.
   if (flags === ORDER.ifOnSameNodeOrTarget) return disableUnless(input, freesCapacity(action, first));
   if (flags === ORDER.ifRequiredOnSameNode) {
     const isElsewhere = first.node !== undefined && action.node !== undefined && first.node !== action.node;
     return disableUnless(input, !isElsewhere && !is(first, ACTION.optional));
   }
+
   if (isUnmanagedStop(action, first)) return false;
   const isInGraph = (first.flags & (ACTION.alwaysInGraph | ACTION.inGraph)) !== 0;
   return !is(first, ACTION.optional) || isInGraph || belongsInGraph(first);

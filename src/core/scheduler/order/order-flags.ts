@@ -78,9 +78,13 @@ function clearFlagBecauseOf(action: Action, flag: number, cause: Action, origin:
 
 function applyThenImpliesFirst(first: Action, second: Action, flags: number, origin: OrderOrigin): void {
   if (is(second, ACTION.optional)) return;
+
   // The stop on the source of a completed handover, or of a guest that has arrived, ends nothing.
   if (is(second, ACTION.migrationAbort) && (hasHolder(first.resource) || hasHolder(second.resource))) return;
+
   if (!has(flags, ACTION.optional)) clearFlagBecauseOf(first, ACTION.optional, second, origin);
+
+  // A resource that depends on one with a real stop must be down during that stop, so it cannot migrate live.
   if (has(flags, ACTION.migratable) && !is(second, ACTION.migratable)) {
     clearFlagBecauseOf(first, ACTION.migratable, second, origin);
   }
@@ -95,14 +99,17 @@ function applyPromotedImpliesFirst(first: Action, second: Action, origin: OrderO
 function applyUnrunnable(first: Action, second: Action, origin: OrderOrigin): void {
   if (!is(second, ACTION.runnable)) return;
   clearFlagBecauseOf(second, ACTION.runnable, first, origin);
+  // A migration would bring the resource to the target although its start there is blocked.
   clearFlagBecauseOf(second, ACTION.migratable, first, origin);
 }
 
 function applyFirstImpliesThen(first: Action, second: Action, origin: OrderOrigin): void {
+  // A live migration does not interrupt the first resource, so the second one needs no restart.
   if (!is(second, ACTION.optional) || is(first, ACTION.migratable)) return;
   clearFlagBecauseOf(second, ACTION.optional, first, origin);
 }
 
+/** A step of a migration must not run if the following step cannot: the resource would be left between two nodes. */
 function applyUnmigratable(first: Action, second: Action, origin: OrderOrigin): void {
   if (!has(second.flags, ACTION.migratable | ACTION.runnable)) {
     clearFlagBecauseOf(first, ACTION.runnable, second, origin);
@@ -110,6 +117,7 @@ function applyUnmigratable(first: Action, second: Action, origin: OrderOrigin): 
   if (!is(second, ACTION.optional)) clearFlagBecauseOf(first, ACTION.optional, second, origin);
 }
 
+/** In a migration, the start is only a pseudo-action. If `migrate_from` cannot run, the start must be a real one again. */
 function applyElse(first: Action, second: Action, origin: OrderOrigin): void {
   if (is(first, ACTION.runnable)) return;
   clearFlagBecauseOf(second, ACTION.migratable, first, origin);
@@ -119,6 +127,8 @@ function applyElse(first: Action, second: Action, origin: OrderOrigin): void {
 /** Applies `symmetrical="false"`: the second action is unrunnable while the first one is. */
 function applyAsymmetric(first: Action, second: Action, origin: OrderOrigin): void {
   if (second.resource === undefined || is(first, ACTION.runnable)) return;
+
+  // A resource that is in the wanted state already stays so: an asymmetric order does not undo an action that is done.
   if (is(second, ACTION.optional)) {
     const role = getHighestRole(second.resource, 'current');
     if (role === 'Stopped' && second.task === 'stop') return;
@@ -126,6 +136,7 @@ function applyAsymmetric(first: Action, second: Action, origin: OrderOrigin): vo
     const isActiveOnNode = activeOn.length === 1 && activeOn[0] === second.node;
     if (compareRoles(role, 'Started') >= 0 && second.task === 'start' && isActiveOnNode) return;
   }
+
   clearFlagBecauseOf(second, ACTION.optional, first, origin);
   clearFlagBecauseOf(second, ACTION.runnable, first, origin);
 }
@@ -138,9 +149,12 @@ function applyRestart(first: Action, second: Action, origin: OrderOrigin): void 
     second.resource?.flags.managed === true &&
     first.resource === second.resource;
   if (!isRestart && !isFinalStop) return;
+
   if (is(first, ACTION.runnable)) clearFlagBecauseOf(first, ACTION.optional, second, origin);
   if (!is(second, ACTION.optional)) clearFlagBecauseOf(first, ACTION.optional, second, origin);
   if (!is(second, ACTION.migratable)) clearFlagBecauseOf(first, ACTION.migratable, second, origin);
+
+  // Without the stop, the old copy may still run. A start would then make a second one.
   if (!is(first, ACTION.optional) && !is(first, ACTION.runnable)) {
     clearFlagBecauseOf(second, ACTION.runnable, first, origin);
   }

@@ -172,16 +172,15 @@ function orderProbesLikeStops(ordering: Ordering): void {
   const { firstResource, secondResource, flags } = ordering;
   if (flags === ORDER.none || firstResource === undefined || firstResource === secondResource) return;
   if (ordering.firstTask !== 'stop') return;
+
+  // A probe inside a container waits for the container's start, which follows its stop. The stop must not wait for that
+  // probe.
   const isLauncherStop = firstResource.launcher === secondResource && ordering.secondTask === 'stop';
   if (secondResource !== undefined && isLauncherStop) return;
+
   const probes = findActions(firstResource, 'monitor');
   if (probes.length === 0) return;
-  const secondActions =
-    ordering.secondAction !== undefined
-      ? [ordering.secondAction]
-      : secondResource === undefined
-        ? []
-        : findActions(secondResource, ordering.secondTask);
+  const secondActions = listSecondActions(ordering);
   for (const probe of probes) {
     for (const action of secondActions) {
       if (canFollowProbe(probe, action)) relate(probe, action, getProbeFlags(flags), ordering.origin);
@@ -189,15 +188,24 @@ function orderProbesLikeStops(ordering: Ordering): void {
   }
 }
 
+function listSecondActions({ secondAction, secondResource, secondTask }: Ordering): readonly Action[] {
+  if (secondAction !== undefined) return [secondAction];
+  return secondResource === undefined ? [] : findActions(secondResource, secondTask);
+}
+
+/** Keeps the conditions of the stop's ordering, but not its effects: a probe must not make another action required. */
 function getProbeFlags(flags: number): number {
   if (flags === ORDER.ifRequiredOnSameNode || flags === ORDER.ifOnSameNodeOrTarget) return flags;
   return ORDER.ordered | (flags & (ORDER.ifFirstUnmigratable | ORDER.ifOnSameNode));
 }
 
 function canFollowProbe(probe: Action, second: Action): boolean {
+  // A probe can wait for the unfencing of its node, so the opposite relation would close a loop.
   if (second.task === 'stonith' && probe.node === second.node) {
     return second.meta.get('stonith_action')?.toLowerCase() !== 'on';
   }
+
+  // The shutdown of a node does not depend on what runs on another one.
   const isOtherShutdown =
     second.task === 'do_shutdown' &&
     probe.node !== undefined &&

@@ -21,6 +21,9 @@ function getOrderedFlags(action: Action, otherAction: Action): number {
   let flags = resource.methods.getActionFlags(action, undefined);
   const node = resource.kind === 'clone' ? getOrderedNode(otherAction) : undefined;
   if (node === undefined) return flags;
+
+  // A clone that can start on any node counts as runnable, even if it cannot on this one. An order constraint alone does not
+  // demand the same node.
   const runnable = has(flags, ACTION.runnable);
   flags = resource.methods.getActionFlags(action, node);
   return runnable ? flags | ACTION.runnable : flags;
@@ -133,6 +136,8 @@ function beginInputs(step: InputsStep): number {
   const { action } = step;
   step.inputs = action.inputs;
   step.lastFlags = action.flags;
+
+  // With `clone-min` or `require-all=false`, each update counts the runnable inputs again: one may have been blocked since.
   if (action.requiredInputs > 0) {
     action.runnableInputs = 0;
     blockAction(action, 'not-enough-instances');
@@ -157,8 +162,12 @@ function continueInputs(step: InputsStep, steps: Step[]): void {
 }
 
 function endInputs({ action, lastFlags, changed }: InputsStep, steps: Step[]): void {
+  // An action that counts its inputs is blocked and released in each update. Only its net change counts, or the updates
+  // would never end.
   const isChanged = action.requiredInputs > 0 ? lastFlags !== action.flags : has(changed, CHANGED.second);
   if (!isChanged) return;
+
+  // The last step runs first: the blocking of colocated resources, then this action's inputs again, then its outputs.
   steps.push(updateOutputs(action), updateFromInputs(action));
   if (has(lastFlags, ACTION.runnable) && !is(action, ACTION.runnable)) steps.push(blockDependentsOf(action));
 }
@@ -179,7 +188,8 @@ function applyInput(step: InputsStep, input: Relation): Action | undefined {
     input.flags = ORDER.none;
     return undefined;
   }
-  let changed: number = CHANGED.none;
+
+  // A required second action makes the first one needless, as a restart does with a reload.
   if (
     first.resource !== undefined &&
     has(input.flags, ORDER.thenCancelsFirst) &&
@@ -188,13 +198,18 @@ function applyInput(step: InputsStep, input: Relation): Action | undefined {
     setFlag(first, ACTION.optional);
     if (first.task === 'reload-agent') first.resource.willReload = false;
   }
+
+  // A member keeps waiting for the start of its own group or clone. The end of that start waits for the member.
   const { resource } = second;
   if (first.resource !== undefined && resource !== undefined && first.resource !== resource) {
     if (!hasAncestor(resource, first.resource)) first = findEffectiveFirst(first);
   }
+
+  let changed: number = CHANGED.none;
   if (first === input.first) {
     changed |= applyRelation(first, second, input);
   } else if (relate(first, second, input.flags, input.origin)) {
+    // The new relation replaces this one. The change makes the next update of the action apply it.
     changed |= CHANGED.second;
     input.flags = ORDER.none;
   }
@@ -218,19 +233,26 @@ function areOnDifferentNodes(first: Action, second: Action): boolean {
 function applyRelation(first: Action, second: Action, input: Relation): number {
   const firstFlags = getOrderedFlags(first, second);
   const secondFlags = getOrderedFlags(second, first);
+
+  // An unfencing restarts only the instances of a clone on the unfenced node.
   let { node } = second;
   if (has(input.flags, ORDER.firstImpliesSameNodeThen)) {
     input.flags = (input.flags & ~ORDER.firstImpliesSameNodeThen) | ORDER.firstImpliesThen;
     node = first.node;
   }
+
   const { origin } = input;
   const changed = applyOrderFlags({ first, second, node, firstFlags, origin }, input);
+
+  // The pseudo-actions around the action of a member or an instance must be in the graph with it, because other actions are
+  // ordered by them. They stay optional.
   if (is(first, ACTION.runnable) && has(input.flags, ORDER.firstImpliesThenGraphed)) {
     if (!has(firstFlags, ACTION.optional)) showInGraph(second, { action: first, origin });
   }
   if (has(input.flags, ORDER.thenImpliesFirstGraphed) && !has(secondFlags, ACTION.optional)) {
     showInGraph(first, { action: second, origin });
   }
+
   return blockAfterBlockedStop(first, second, input) ? changed | CHANGED.second : changed;
 }
 

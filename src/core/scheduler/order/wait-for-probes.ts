@@ -19,9 +19,14 @@ import { getTopResource } from '../model/tree.ts';
 /** Adds inputs to the actions of a finished graph. Returns the pseudo-action that joins the probes, if it is needed. */
 export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Action | undefined {
   const { quorate, options } = cluster.status;
+
+  // The stops after a loss of quorum must not wait: the other partition may start the same resources.
   if (!quorate && options.noQuorumPolicy !== 'ignore') return undefined;
+
   const departures = actions.filter(isDeparture);
   if (departures.length === 0) return undefined;
+
+  // Only a resource that counts as stopped can turn out to run, and so change the placement.
   const uncertain = new Set(cluster.resources.filter(hasInactivePart));
   const probes = actions.filter(
     ({ task, interval, resource, node }) =>
@@ -34,10 +39,13 @@ export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Act
       !isStopping(resource, node?.name ?? ''),
   );
   if (probes.length === 0) return undefined;
-  // An action before a probe would wait for itself.
+
+  // An action before a probe would wait for itself. One before an urgent departure would delay that.
   const exempt = findPredecessors([...probes, ...departures.filter(isUrgent)]);
   const waiting = departures.filter(action => !exempt.has(action) && !is(action, ACTION.pseudo));
   if (waiting.length === 0) return undefined;
+
+  // One pseudo-action between them needs a relation for each probe and each departure, not for each pair.
   const completion = ensurePseudoAction(cluster, 'probes_complete');
   requireAction(completion, 'state-unknown');
   setFlag(completion, ACTION.inGraph);
