@@ -20,6 +20,7 @@ import { CertificateWatch } from './tls/certificate-watch.ts';
 import { ConnectionReset } from './watch/connection-reset.ts';
 import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
+import { WriteTests } from './watch/write-tests.ts';
 
 const LEFTOVER_POLL_MS = 50;
 const ROUNDS_BEFORE_WARNING = 40;
@@ -49,6 +50,7 @@ export class PacemakerExecd {
   readonly #alerts: AlertRunner;
   readonly #parts: ServiceParts;
   readonly #resets: ConnectionReset;
+  readonly #writeTests = new WriteTests();
   readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') void this.#certificates.check();
@@ -85,12 +87,14 @@ export class PacemakerExecd {
     const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
       reply: ({ reply }) => this.#listener.reply(reply),
-      spawn: effect =>
+      spawn: effect => {
+        this.#writeTests.beginAction(effect);
         void this.#agents.spawn(
           effect,
           create => this.#parts.runAgent(effect, create),
           () => this.#resets.beforeAgent(effect),
-        ),
+        );
+      },
       watch: service => this.#services.watch(service),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
       'kill-service': ({ effect, ...service }) =>
@@ -156,7 +160,7 @@ export class PacemakerExecd {
     this.#resets = new ConnectionReset(services);
     this.#agents = agents(event => {
       void this.#resets.afterAgent(event);
-      this.#parts.passEvent(event, post);
+      this.#writeTests.passEvent(event, tested => this.#parts.passEvent(tested, post));
     });
     this.#alerts = alerts(event => this.#loop.post(event));
   }

@@ -19,6 +19,7 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'monitor-retries': 'Like early-monitor.',
   'stop-escalation': 'Like early-monitor.',
   'verify-stop': 'Like early-monitor.',
+  'verify-writes': 'Pacemaker has no such option. test/lab/failed-volumes.test.ts runs it.',
   'self-heal': 'Pacemaker has no such option. test/lab/night.test.ts runs it.',
   'check-url': 'Pacemaker has no such option. test/lab/url-check.test.ts runs it.',
   'check-restart': 'Like check-url.',

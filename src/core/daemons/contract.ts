@@ -275,6 +275,8 @@ export type ExecutorEvent =
       /** The late processes and the killed processes of a verified stop, in the form of `parts`. */
       readonly awaited?: readonly string[];
       readonly killed?: readonly string[];
+      /** The name of the error, such as `EROFS`, or else a few words, if the test for `testsWrites` has found a fault. */
+      readonly writeFault?: string;
       /** The status is that of `env`, which has not found the agent's interpreter. */
       readonly executedNothing?: true;
     }
@@ -347,6 +349,8 @@ export type ExecutorEffect =
       readonly needsSecrets?: true;
       /** The action starts or stops an address with `reset-connections`. `timeoutMs` is the time that it has left. */
       readonly resetsConnections?: { readonly timeoutMs: number };
+      /** After a success of the agent, the world tests whether its mount point takes writes, and posts `exited` within `timeoutMs`. */
+      readonly testsWrites?: { readonly timeoutMs: number };
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

@@ -5,11 +5,19 @@ import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { listRecords } from '../status/history/doubts.ts';
 
-function isUnverified(status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean {
+/** The exit reason of the newest result of a resource on a node. */
+export function findLastReason(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  node: NodeStatus,
+): string | undefined {
   const records = listRecords(status, resource, node).filter(record => !isLastFailure(record));
-  const last = records.sort((left, right) => left.call - right.call).at(-1);
-  return last?.exitReason === NO_PARTS_REASON && readExecutorOptions(resource.meta).verifiesStop === true;
+  return records.sort((left, right) => left.call - right.call).at(-1)?.exitReason;
 }
+
+const isUnverified = (status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
+  findLastReason(status, resource, node) === NO_PARTS_REASON &&
+  readExecutorOptions(resource.meta).verifiesStop === true;
 
 export const findUnverifiedStops = (status: ClusterStatus) =>
   status.nodes.flatMap(node =>

@@ -15,6 +15,7 @@ import { findStalledMessages, listAllNodes } from './stalled-messages.ts';
 import { findStalls } from './stalls.ts';
 import { findUnhealthyNodes } from './unhealthy-nodes.ts';
 import { listIdleSubjects, listUnmonitoredSubjects } from './unknown-subjects.ts';
+import { findUnverifiedWrites } from './unverified-writes.ts';
 import { listWarmingEnds } from './warming-up.ts';
 import {
   findMissingMonitors,
@@ -224,6 +225,15 @@ export const WEAKNESS_KINDS = {
     page: 'operating/troubleshooting.md#gets-no-answer-from-the-disk',
     warns: 'yes',
     alerts: { afterSeconds: 120 },
+  },
+  'unverified-writes': {
+    finders: [findUnverifiedWrites],
+    severities: ['attention'],
+    meaning:
+      'The test of `verify-writes` gets no answer from a file system, or an error that no new mount would cure.',
+    page: 'operating/shared-storage.md#when-the-volume-fails',
+    warns: 'yes',
+    alerts: { afterSeconds: 60, listUnknown: listUnmonitoredSubjects },
   },
   'node-unhealthy': {
     finders: [findUnhealthyNodes],

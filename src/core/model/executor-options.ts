@@ -63,6 +63,14 @@ const EXECUTOR_OPTIONS = {
     endsProcesses: true,
     field: 'lrmd_verifies_stop',
   },
+  verifiesWrites: {
+    name: 'verify-writes',
+    parse: parseFlag,
+    // An administrator may mount the volume read-only for a repair.
+    needsManagement: true,
+    appliesTo: ({ type }) => type === 'Filesystem',
+    field: 'lrmd_verifies_writes',
+  },
   resetsConnections: {
     name: 'reset-connections',
     parse: parseFlag,
@@ -115,6 +123,8 @@ export const EMPTY_OPTION_TABLE: ExecutorOptionTable = {};
 
 /** The exit reason of a start or monitor that has succeeded. */
 export const NO_PARTS_REASON = 'verify-stop finds no process, address or mount of the service';
+/** Likewise. The fault follows. */
+export const UNVERIFIED_WRITES_REASON = 'the test of verify-writes gets ';
 
 /** Before a recurring monitor is repeated. */
 export const MONITOR_RETRY_PAUSE = seconds(1);

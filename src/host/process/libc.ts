@@ -27,6 +27,7 @@ function load() {
     lsetxattr: library.func(
       'int lsetxattr(const char *path, const char *name, const void *value, size_t size, int flags)',
     ),
+    removexattr: library.func('int removexattr(const char *path, const char *name)'),
     sync: library.func('void sync()'),
     reboot: library.func('int reboot(int command)'),
     _exit: library.func('void _exit(int status)'),

@@ -34,7 +34,7 @@ export const OWN_ADDRESS = formatOwnAddress('reset-connections=true');
 export const ADDRESS_CHECKS = check('taken-address', 'host-address');
 
 export const formatFileSystem = (id: string): string => `primitive ${id} ocf:heartbeat:Filesystem \\
-  params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true \\
+  params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true verify-writes=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`;
 
 export const formatOnStorage = (

@@ -13,7 +13,8 @@
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
  * 9. The options of a resource run its agent earlier or once more, end its processes at a stop, or reset the connections of an address;
- *    see `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`. `verify-stop` and `check-restart` can also fail a successful run.
+ *    see `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`. `verify-stop`, `verify-writes` and `check-restart` can also
+ *    fail a successful run.
  * 10. The stop of a service succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
  *     The stop of a fence device or of a connection runs no agent.
  * 11. No action waits for the check of a URL, or for a task of a client; see `url-checks.ts`.

@@ -1,7 +1,7 @@
 /** The end of one run of a recurring operation. Only a changed outcome is reported. */
 
 import { addDuration, type Instant, instant } from '../../base/time.ts';
-import { NO_PARTS_REASON } from '../../model/executor-options.ts';
+import { NO_PARTS_REASON, UNVERIFIED_WRITES_REASON } from '../../model/executor-options.ts';
 import { carryHints, countFailure } from './early-monitor.ts';
 import { isActive, type Outcome } from './outcome.ts';
 import { type FinishedAction, reportResult } from './result.ts';
@@ -64,8 +64,12 @@ function dateOnset(
   return { queuedAt: instant(Math.min(dueAt, servedAt + action.interval)) };
 }
 
-/** Exit reasons often have a time or a process id, so only that of `verify-stop` counts: the health warns of it. */
+/** Returns the exit reason if it is one of `verify-stop` or `verify-writes`, from which the health warns. */
+const findWarning = ({ exitReason }: Outcome): string | undefined =>
+  exitReason === NO_PARTS_REASON || exitReason?.startsWith(UNVERIFIED_WRITES_REASON) ? exitReason : undefined;
+
+/** Other exit reasons often have a time or a process id, so they do not count. */
 const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
   left.status === right.status &&
   left.exitStatus === right.exitStatus &&
-  (left.exitReason === NO_PARTS_REASON) === (right.exitReason === NO_PARTS_REASON);
+  findWarning(left) === findWarning(right);

@@ -59,6 +59,7 @@ import {
 } from './stray-copies.ts';
 import { endCheckForAction, findOutageStart, followRun } from './url-checks.ts';
 import { addWaitReason, describeRemains, failForRemains, judgeParts, shareTimeout } from './verify-stop.ts';
+import { judgeWrites, needsWriteTest } from './verify-writes.ts';
 
 /** The timeout of an action that has none. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -125,7 +126,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   // An option lets the host reset the connections of an address that moves, so that its clients connect again at once.
   const isStartOrStop = action.operation === 'start' || action.operation === 'stop';
   const resetsConnections = isStartOrStop && getOptions(turn.state, action).resetsConnections;
-  // The host waits for late processes, and resets connections, within the timeout of the action.
+  // The host waits for late processes, resets connections, and tests writes within the timeout of the action.
   const timeLeftMs = run.deadline - turn.env.now;
 
   turn.effects.push({
@@ -138,6 +139,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...tracking,
     ...(isVerifiedStop && { timeLeftMs }),
     ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
+    ...(needsWriteTest(turn.state, action) && { testsWrites: { timeoutMs: timeLeftMs } }),
     // The host ends the parts of the service that an earlier run of this stop has left. The stop of a stray copy has only one run.
     ...(isVerifiedStop && (run.remains ?? run.strayActions) !== undefined && { repeatsStop: true }),
     // Without its secrets the agent could fail this stop, and the node would be fenced for a service that has never started.
@@ -171,7 +173,8 @@ export function handleExit(
 
   // A process, address or mount of the service needs a real stop, even if this agent has not run.
   const ended = exit.executedNothing && !parts?.length ? { ...run, executedNothing: true } : run;
-  endRun(turn, ended, addWaitReason(run, outcome, exit), errorOutput);
+  const tested = judgeWrites(run.action, outcome, exit.writeFault);
+  endRun(turn, ended, addWaitReason(run, tested, exit), errorOutput);
 }
 
 /** Continues a failed stop after `stop-escalation` has killed the service. With `misses`, no second kill follows. */

@@ -123,6 +123,13 @@ export const PRIMITIVE_OPTIONS = [
     help: 'For IPaddr, IPaddr2 and IPv6addr, the default is true. The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
   },
   {
+    name: 'verify-writes',
+    type: 'boolean',
+    default: 'false',
+    summary: 'Whether a file system fails when it has turned read-only or has shut down',
+    help: 'A test that changes nothing follows the start and each recurring monitor. Only the errors EROFS and EIO are a failure; another error, or no answer, is only reported. Only for the agent Filesystem, and not with ro in its options.',
+  },
+  {
     name: 'reset-connections',
     type: 'boolean',
     default: 'false',

@@ -63,3 +63,10 @@ test('reset-connections reaches the daemon', () => {
   bench.orderService(10, 'stop');
   assert.deepEqual(finish(0), { resetsConnections: true });
 });
+
+test('verify-writes reaches the daemon', () => {
+  const { bench, finish } = setUp({ supportsOptions: true });
+  bench.request({ kind: 'set-options', options: { web: { verifiesWrites: true } } });
+  bench.orderService(10, 'start');
+  assert.deepEqual(finish(0), { verifiesWrites: true });
+});
