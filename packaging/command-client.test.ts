@@ -94,6 +94,14 @@ test('without pacemakerd, a command is started in a process of its own', { skip 
   assert.deepEqual(await runClient(['-x', 'file']), LAUNCHED);
 });
 
+test('a link with another name runs the command that it leads to', { skip }, () => {
+  mkdirSync(join(folder, 'plugins'));
+  symlinkSync('../crm_mon', join(folder, 'plugins/status'));
+  symlinkSync(join(folder, 'plugins/status'), join(folder, 'check_cluster'));
+  const { stdout } = spawnSync(join(folder, 'check_cluster'), ['-s'], { encoding: 'utf8' });
+  assert.equal(stdout, 'launcher: crm_mon -s\n');
+});
+
 test('a command for another CIB does not reach pacemakerd', { skip }, () =>
   withListener(
     async () => ({ output: [], exitStatus: 7 }),

@@ -56,6 +56,14 @@ for (const daemon of ['pacemakerd', 'pacemaker-execd', 'pacemaker-remoted', 'pac
   });
 }
 
+test('a link with another name runs the command that it leads to', context => {
+  const folder = createTestFolder(context);
+  symlinkSync(join(ROOT, 'bin/crm_error'), join(folder, 'explain'));
+  symlinkSync('explain', join(folder, 'check_cluster'));
+  const { stdout, stderr } = spawnSync(join(folder, 'check_cluster'), ['0'], { encoding: 'utf8' });
+  assert.equal(stdout + stderr, 'OK\n');
+});
+
 test('SIGUSR1 opens no debugger in a tool, and SIGHUP ends it', context => {
   const { stdout, stderr } = launch(context, ['crm', 'SIGUSR1']);
   assert.equal(stdout + stderr, 'no debugger\n');

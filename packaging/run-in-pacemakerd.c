@@ -25,6 +25,8 @@
 
 enum { EXIT_NOT_INSTALLED = 72, EXIT_IO_ERROR = 74, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
 enum { TIMEOUT_SECONDS = 600, BRIEF_WAIT_MICROSECONDS = 200000 };
+/* Linux follows no more links. */
+enum { MAX_LINKS = 40 };
 /* The longest file that is sent to pacemakerd, and the longest that a tool reads. */
 enum { MAX_SENT_BYTES = 2 << 20, MAX_INPUT_BYTES = 128 << 20 };
 
@@ -259,11 +261,31 @@ static _Noreturn void start_launcher(const char *program, int count, char **argu
   exit(EXIT_NOT_INSTALLED);
 }
 
+/* An administrator's link can have any name, as in a folder of plug-ins. The last link on the way to this program names the command. */
+static const char *find_command(const char *program) {
+  static char last_link[PATH_MAX];
+  char path[PATH_MAX], target[PATH_MAX];
+  snprintf(path, sizeof path, "%s", program);
+  strcpy(last_link, path);
+
+  for (int depth = 0; depth < MAX_LINKS; depth++) {
+    ssize_t length = readlink(path, target, sizeof target - 1);
+    if (length < 0) break;
+    target[length] = 0;
+    strcpy(last_link, path);
+
+    /* A relative target begins in the folder of its link. */
+    size_t folder_length = target[0] == '/' ? 0 : (size_t)(basename(path) - path);
+    if (folder_length + length >= sizeof path) break;
+    strcpy(path + folder_length, target);
+  }
+  return basename(last_link);
+}
+
 int main(int argc, char **argv) {
   /* argv[0] has no folder if the command was found in PATH. */
   const char *program = (const char *)getauxval(AT_EXECFN);
-  const char *slash = strrchr(program, '/');
-  command = slash ? slash + 1 : program;
+  command = find_command(program);
   signal(SIGALRM, handle_timeout);
   alarm(TIMEOUT_SECONDS);
 
