@@ -131,6 +131,20 @@ async function checkOtherResources(cluster: RemoteCluster): Promise<void> {
   assert.match((await readLog(cluster, 'shop node3')).output, /The journal has no line of this unit/);
 }
 
+async function checkSecondName(cluster: RemoteCluster): Promise<void> {
+  const unit =
+    '[Service]\nLogNamespace=books\nExecStart=/bin/sh -c "echo ledger is open; exec sleep infinity"\n';
+  await cluster.hosts.writeFile('/etc/systemd/system/ledger.service', unit);
+  await cluster.hosts.executeOnAll(
+    'ln -s ledger.service /etc/systemd/system/books.service && systemctl daemon-reload',
+  );
+  await cluster.configure('primitive books systemd:books');
+  await cluster.settle();
+
+  const lines = /^The journal of ledger.service(?=.*Started )(?=.* {2}ledger is open)/s;
+  await cluster.waitFor('the lines', async () => lines.test((await readLog(cluster, 'books')).output));
+}
+
 async function checkUnknownSecrets(cluster: RemoteCluster): Promise<void> {
   for (const [change, undo, reason] of [
     [
@@ -242,6 +256,7 @@ testWithRemotes(
 
     await check('the journal of a failed unit has no secret and no control character', checkFailedUnit);
     await check('a clone, the class service, an OCF agent and a remote node have logs', checkOtherResources);
+    await check('a unit has its log under its second name, and in its namespace', checkSecondName);
     await check('nothing is shown if the values of the unit cannot be read', checkUnknownSecrets);
     await check('a huge journal is cut, and delays no monitor', checkHugeJournal);
     await check('a journal that hangs ends the request in time, and delays no monitor', checkHangingJournal);

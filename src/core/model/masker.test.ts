@@ -37,6 +37,8 @@ for (const text of [
   'cannot load certificate key "/etc/ssl/shop.key": No such file or directory',
   'cannot read the password file /etc/shop/login',
   'cp: /etc/passwd: Permission denied',
+  'Starting MariaDB 10.11.14-MariaDB-0+deb12u2 as process 712',
+  'HAProxy version 2.6.12-1+deb12u1-lts',
   'GET /up?monkey=1&zip_code=2 fails',
   'password authentication failed for user shop',
 ])
@@ -62,6 +64,9 @@ test('a known value is hidden with other blanks and with the escapes of XML and 
   for (const text of [String.raw`a&amp;b &quot;c&quot; d\e`, String.raw`a&b   \\\"c\\\" d\\\\e`])
     assert.equal(hide(`[${text}]`), '[******]');
 });
+
+test('a random word after a version is hidden', () =>
+  assert.equal(maskService('with 1.2-h7Kq29xWm4Lp0z'), 'with 1.******'));
 
 test('a further name is hidden as the usual ones are', () =>
   assert.equal(createMasker({ names: ['log(in|on)'] })('a=1 my_login=plum'), 'a=1 my_login=******'));

@@ -193,8 +193,13 @@ const REST_OF_LINE = new RegExp(
   String.raw`(?<![\w/.-])([\w.-]{0,80}(?:${SECRET_WORDS}|credential)\w{0,80}|key|pass|pwd|pin|bearer)(?=[ \t:="'])(?!${NO_VALUE}).*`,
   'gim',
 );
-/** A long word of letters and digits, unless it is part of a path or a file name. */
-const RANDOM_WORD = /(?<![\w/+-])(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)/gi;
+/** The end of a version, as in `10.11.14-MariaDB-0+deb12u2`: a number after a dot, and then short parts. */
+const VERSION_END = String.raw`(?<=\d\.)\d{1,4}(?:[+-]\w{1,11})+(?![\w+-])`;
+/** A long word of letters and digits, unless it is part of a path, a file name or a version. */
+const RANDOM_WORD = new RegExp(
+  String.raw`(?<![\w/+-])(?!${VERSION_END})(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)`,
+  'gi',
+);
 
 /** Apply it where the text of another program enters the cluster's records, logs or reports. */
 export function createMasker(options: MaskerOptions = {}): Masker {

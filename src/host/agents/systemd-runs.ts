@@ -1,6 +1,6 @@
 /** The length of a unit's last run. The monitor can come much later than the end, so the DC cannot compute it. */
 
-import { type JournalLine, readJournal } from './systemd-journal.ts';
+import { findJournalSource, type JournalLine, readJournal } from './systemd-journal.ts';
 import type { Unit } from './systemd-unit.ts';
 
 /** The recovery of the service waits meanwhile. */
@@ -26,7 +26,11 @@ export async function measureRunMs(unit: Unit, { startedAtMs, journal }: EndedRu
   }
   // After a clean exit, systemd unloads the unit, and both times are 0.
   const lines =
-    journal ?? (await readJournal(unit.name, { sinceMs: startedAtMs, timeoutMs: JOURNAL_TIMEOUT_MS }));
+    journal ??
+    (await readJournal(await findJournalSource(unit), {
+      sinceMs: startedAtMs,
+      timeoutMs: JOURNAL_TIMEOUT_MS,
+    }));
   const end = lines?.findLast(({ isFromSystemd, text }) => isFromSystemd && END_LINE.test(text));
   return (end?.timeMs ?? Date.now()) - startedAtMs;
 }

@@ -19,7 +19,7 @@ import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeCause, findFailedRequirement } from './systemd-cause.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
-import { type JournalLine, readJournal } from './systemd-journal.ts';
+import { findJournalSource, type JournalLine, readJournal, selectJournal } from './systemd-journal.ts';
 import { measureRunMs } from './systemd-runs.ts';
 import {
   hasOverride,
@@ -171,10 +171,11 @@ async function addJournal(
   unit: Unit,
   query: Parameters<typeof readJournal>[1],
 ): Promise<ActionResult> {
-  const journal = await readJournal(unit.name, query);
+  const source = await findJournalSource(unit);
+  const journal = await readJournal(source, query);
   // The result holds with or without its explanation.
   const cause = await describeCause(unit, journal ?? [], query.sinceMs).catch(() => undefined);
-  const pointer = `see "journalctl -u ${unit.name}"`;
+  const pointer = `see "journalctl ${selectJournal(source).join(' ')}"`;
   return {
     ...result,
     journal,

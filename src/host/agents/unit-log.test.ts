@@ -4,8 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { findJournalSource } from './systemd-journal.ts';
 import { UnitLogReader } from './unit-log.ts';
 
+const SHOP = { unit: 'shop.service', namespace: '' };
 const folder = mkdtempSync(join(tmpdir(), 'unit-log-'));
 after(() => rmSync(folder, { recursive: true }));
 
@@ -19,7 +21,7 @@ async function readEntries(entries: readonly object[], secrets: readonly string[
   const rows = entries.map(entry => `${JSON.stringify({ __REALTIME_TIMESTAMP: '5000', ...entry })}\n`);
   writeFileSync(join(folder, 'entries'), rows.reverse().join(''));
   const reader = createReader(`cat '${folder}/entries'`);
-  const answer = await reader.readJournal('shop.service', secrets, AbortSignal.timeout(60_000));
+  const answer = await reader.readJournal(SHOP, secrets, AbortSignal.timeout(60_000));
   assert.ok(answer.kind === 'log');
   return { texts: answer.lines.map(({ text }) => text), isCut: answer.isCut };
 }
@@ -62,8 +64,8 @@ test('the cut of a huge journal leaves no part of a secret, wherever it falls', 
 test('a journalctl that hangs is killed, and no second one starts beside it', async () => {
   const reader = createReader('exec sleep 600');
   const end = new AbortController();
-  const first = reader.readJournal('shop.service', [], end.signal);
-  assert.partialDeepStrictEqual(await reader.readJournal('shop.service', [], end.signal), {
+  const first = reader.readJournal(SHOP, [], end.signal);
+  assert.partialDeepStrictEqual(await reader.readJournal(SHOP, [], end.signal), {
     refusal: 'timeout',
   });
 
@@ -73,7 +75,22 @@ test('a journalctl that hangs is killed, and no second one starts beside it', as
 
 test('the error of journalctl is the reason of the refusal', async () => {
   const reader = createReader('echo "Failed to open journal" >&2; exit 1');
-  assert.partialDeepStrictEqual(await reader.readJournal('shop.service', [], AbortSignal.timeout(60_000)), {
+  assert.partialDeepStrictEqual(await reader.readJournal(SHOP, [], AbortSignal.timeout(60_000)), {
     reason: 'journalctl has failed: Failed to open journal',
+  });
+});
+
+test('the journal is read under the main name of the unit, and in its namespace', async () => {
+  const properties = { 'Unit.Id': 'mariadb.service', 'Service.LogNamespace': 'db' };
+  const unit = {
+    name: 'mysql.service',
+    readState: async () => ({}),
+    readProperty: async (_state, name) => properties[name],
+  };
+  const reader = createReader(`printf '{"MESSAGE":"%s","__REALTIME_TIMESTAMP":"0"}' "$1 $2 $3"`);
+  const answer = await reader.readJournal(await findJournalSource(unit), [], AbortSignal.timeout(60_000));
+  assert.partialDeepStrictEqual(answer, {
+    unit: 'mariadb.service',
+    lines: [{ text: '-u mariadb.service --namespace=+db' }],
   });
 });

@@ -7,6 +7,7 @@ import { keepLastLines, type LogLine, refuseTask, type TaskAnswer } from '../../
 import { createMasker } from '../../core/model/secrets.ts';
 import { readProgram } from './agent-files.ts';
 import { AgentProcess, type ExitResult } from './agent-process.ts';
+import { findJournalSource, type JournalSource, selectJournal } from './systemd-journal.ts';
 import { listUnitSecrets, readAssignments } from './systemd-secrets.ts';
 import { readServiceProperties, type Unit } from './systemd-unit.ts';
 
@@ -41,13 +42,17 @@ export class UnitLogReader {
         'failed',
         `the journal of ${unit.name} is not shown, because its secrets cannot be masked: ${secrets}`,
       );
-    return this.readJournal(unit.name, secrets, signal);
+    return this.readJournal(await findJournalSource(unit), secrets, signal);
   }
 
-  async readJournal(unit: string, secrets: readonly string[], signal: AbortSignal): Promise<TaskAnswer> {
+  async readJournal(
+    source: JournalSource,
+    secrets: readonly string[],
+    signal: AbortSignal,
+  ): Promise<TaskAnswer> {
     // On a stalled disk, even a killed process stays. Each further request would add one.
     if (this.#isRunning) return refuseTask('timeout', 'journalctl still hangs in an earlier request');
-    const { status, stdout, stderr } = await this.#runJournalctl(unit, signal);
+    const { status, stdout, stderr } = await this.#runJournalctl(source, signal);
     if (status !== 0)
       return refuseTask('failed', `journalctl has failed: ${stderr.trim().split('\n').at(-1)}`);
 
@@ -55,14 +60,14 @@ export class UnitLogReader {
     // The masker runs in the event loop that starts the monitors, so it gets only the lines that can be sent.
     const lastLines = keepLastLines(lines);
     const masked = await maskLines(lastLines, secrets);
-    return { kind: 'log', unit, lines: masked, isCut: isCut || lastLines.length < lines.length };
+    return { kind: 'log', unit: source.unit, lines: masked, isCut: isCut || lastLines.length < lines.length };
   }
 
-  #runJournalctl(unit: string, signal: AbortSignal): Promise<ExitResult> {
+  #runJournalctl(source: JournalSource, signal: AbortSignal): Promise<ExitResult> {
     signal.throwIfAborted();
     // Without `--boot`, because a fencing can have followed the failure.
     const words = [
-      `--unit=${unit}`,
+      ...selectJournal(source),
       `--lines=${MAX_ENTRIES + 1}`,
       '--reverse',
       '--output=json',
