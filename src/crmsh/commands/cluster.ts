@@ -92,8 +92,8 @@ Several hosts can run this command at the same time. They join one after the oth
       },
     },
     timing: {
-      usage: '[-y] fast|default',
-      summary: 'choose how long the nodes wait for a lost one',
+      usage: '[-y] [fast|default]',
+      summary: 'show or choose how long the nodes wait for a lost one',
       hasPlan: false,
       disturbsProcedures: false,
       help: `                                     fast     default

@@ -55,7 +55,9 @@ export function parseOptions<T extends ParseArgsOptionsConfig>(words: readonly s
   try {
     return parseArgs({ args: [...words], options, allowPositionals: true });
   } catch (error) {
-    return failWith(describeError(error));
+    // Further sentences of Node.js advise on words that begin with a dash.
+    const [fact = ''] = describeError(error).split(/\.\s/);
+    return failWith(fact);
   }
 }
 
@@ -215,10 +217,12 @@ export async function runTiming(session: Session, words: readonly string[]): Pro
   const parsed = session.accept(parseOptions(words, YES));
   if (parsed === undefined) return false;
   const [word, extra] = parsed.positionals;
+  const { changeTiming, showTiming } = await import('./timing.ts');
+  if (word === undefined) return showTiming(session);
+
   const timing = TIMINGS.find(name => name === word);
-  if (timing === undefined || extra !== undefined) return session.error('usage: timing [-y] fast|default');
+  if (timing === undefined || extra !== undefined) return session.error('usage: timing [-y] [fast|default]');
   const isForced = session.options.force;
-  const { changeTiming } = await import('./timing.ts');
   return runWithAnswers(session, parsed.values.yes, () => changeTiming(session, timing, { isForced }));
 }
 

@@ -218,8 +218,7 @@ test('timing changes the header of a disk, and an automatic delay after the boot
 
 test('timing refuses bad words, different files, a fencing that is off, and the remains of another command', async () => {
   const cluster = await create(INIT);
-  for (const words of ['', ' slow', ' fast default'])
-    await refuse(cluster, `cluster timing${words}`, /usage/);
+  for (const words of [' slow', ' fast default']) await refuse(cluster, `cluster timing${words}`, /usage/i);
 
   cluster.cib.properties.set('cli-procedure', 'crm sbd purge');
   await refuse(cluster, 'cluster timing -y fast', /"crm sbd purge" has not finished/);
@@ -306,3 +305,19 @@ test('init delays the start after a boot with a disk or with short times, unless
   await succeed(cluster, 'cluster init sbd -y -s /dev/a');
   assert.equal(readDelay(cluster), '100');
 });
+
+test('without an operand, the command shows the present times', async () => {
+  const { output } = await createModelShell(await create(`${INIT} --fast`)).crm('cluster timing');
+  assert.equal(
+    output,
+    `token timeout of Corosync            3 s
+consensus of Corosync                0.6 s
+timeout of the quorum device         3 s
+sync_timeout of the quorum device    5 s
+SBD_WATCHDOG_TIMEOUT of sbd          10 s
+`,
+  );
+});
+
+test('an unknown option is named without further advice', () =>
+  refuse(new ModelCluster(0), 'cluster init --quick', /^ERROR: Unknown option '--quick'\n$/));

@@ -4,8 +4,10 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { formatSeconds } from '../../core/base/duration-text.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
+import { readNodes } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { findHeuristicsMisfit } from '../../core/corosync/heuristics.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
@@ -14,14 +16,43 @@ import { hasLoadedTimes, TIME_PROBES } from '../../node-check/times.ts';
 import { observeHosts } from '../../observation/observe.ts';
 import type { SbdSetup } from '../../planning/procedures/setup/actions.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { configureSetup, isSetUp, isUnfinished, readPresentSetup, resolveDelay } from './sbd/changes.ts';
 import { readClusterTimes, readSbdCluster, type SbdCluster } from './sbd/cluster.ts';
+import { inspectSbdHosts } from './sbd/hosts.ts';
 import { restartCluster } from './sbd/restart.ts';
 import { findProblem, getDefaultTimeouts, getFullDelay, listCibEdits } from './sbd/setup.ts';
 
 const COMMAND = 'crm cluster timing';
+
+/** Prints the times in the files of this host. */
+export async function showTiming(session: Session): Promise<boolean> {
+  const document = session.accept(await readCorosyncConfiguration(session));
+  if (document === undefined) return false;
+  const hosts = await findClusterHosts(session, readNodes(document));
+  const localHosts = session.accept(
+    await inspectSbdHosts(
+      session,
+      hosts.filter(({ host }) => host === undefined),
+    ),
+  );
+  if (localHosts === undefined) return false;
+
+  const { tokenMs, consensusMs, deviceTimeoutMs, quorumDeviceMs } = readCorosyncTimes(document);
+  const watchdogMs = localHosts.find(({ isActive }) => isActive)?.settings.watchdogTimeout ?? 0;
+  const times = {
+    'token timeout of Corosync': tokenMs,
+    'consensus of Corosync': consensusMs,
+    'timeout of the quorum device': deviceTimeoutMs,
+    'sync_timeout of the quorum device': quorumDeviceMs,
+    'SBD_WATCHDOG_TIMEOUT of sbd': watchdogMs,
+  };
+  for (const [name, timeMs] of Object.entries(times))
+    if (timeMs > 0) session.writeLine(`${name.padEnd(36)} ${formatSeconds(timeMs)}`);
+  return true;
+}
 
 export async function changeTiming(
   session: Session,
