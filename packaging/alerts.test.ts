@@ -47,11 +47,12 @@ test('the file gets a line for each event, but none for a cancelled monitor', ()
     FAILURE,
     { ...FAILURE, desc: 'Cancelled' },
     { kind: 'node', node: 'node2', desc: 'lost' },
+    { kind: 'incident', incident: 'k3x', incident_state: 'reminder', desc: 'node2 is still in standby' },
   ])
     runAgent('file', { ...event, recipient });
   assert.equal(
     readFileSync(recipient, 'utf8'),
-    "03:00:01: Resource operation 'monitor (10000)' for 'db' on 'node1': not running\nNode 'node2' is now 'lost'\n",
+    "03:00:01: Resource operation 'monitor (10000)' for 'db' on 'node1': not running\nNode 'node2' is now 'lost'\nReminder: node2 is still in standby\n",
   );
 });
 
@@ -76,7 +77,7 @@ test('a mail for an incident has its state in the subject, and its story in the 
   const client = join(folder, 'sendmail');
   writeFileSync(client, '#!/bin/sh\ncat\n', { mode: 0o755 });
   const mail = runAgent('smtp', INCIDENT, { email_client: client });
-  assert.match(mail, /^Subject: .*: open: node2 was lost$/m);
+  assert.match(mail, /^Subject: \S+: open: node2 was lost$/m);
   assert.ok(mail.endsWith(`\n\n${INCIDENT.story}\n`));
 });
 

@@ -10,6 +10,7 @@ export const NEEDED_FILES = [DATA, '/usr/bin/pgbackrest'];
 /** The longest delay of the alerts in these tests, and the time in which the DC sends one. */
 export const ALERT_DELAY_MS = 100_000;
 
+const AGENT = '/usr/lib/pacemaker-ts/alerts/alert_file.sh.sample';
 const ALERTS = '/var/lib/alerts';
 
 /** The fourth host is the client. */
@@ -19,9 +20,9 @@ export async function createAlertedSite(hosts: Hosts, packageFile?: string): Pro
   chmodSync(hosts.sharedFolder, 0o755);
   await site.run('node1', `install -d -o postgres ${hosts.sharedFolder}/backup`);
   await nodes.executeOnAll(`set -e; mkdir -p /mnt; ln -s ${hosts.sharedFolder}/backup /mnt
-install -m 666 /dev/null ${ALERTS}; install /usr/lib/pacemaker-ts/alerts/alert_file.sh.sample /usr/local/bin/alert`);
+install -m 666 /dev/null ${ALERTS}`);
 
-  await site.run('node1', `crm configure alert file /usr/local/bin/alert meta incidents=true to ${ALERTS}`);
+  await site.run('node1', `crm configure alert file ${AGENT} meta incidents=true to ${ALERTS}`);
   await site.follow('operating/replicated-database.md', 'crm_mon');
   await site.follow('operating/postgresql-backups.md', 'postgresql-restore');
   await site.client.start();
