@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { nodeName } from '../core/model/names.ts';
 import { UrlChecker } from './self-heal/url-checker.ts';
 import type { Ailment } from './world/programs.ts';
@@ -76,18 +77,47 @@ for (const symptom of ['erring', 'frozen'] as const) {
   });
 }
 
-test('an overload that follows the address between two nodes moves it at most four times a minute', context => {
-  const cluster = createCluster();
-  cluster.change('standby n1');
-  const before = cluster.listRuns('ip').length;
-  for (let time = 0; time < 3 * MINUTE; time += 250) {
+/** The program beside the address answers late for this time. */
+function overload(cluster: HealingCluster, durationMs: number): void {
+  for (let time = 0; time < durationMs; time += 250) {
     for (const node of cluster.locate('ip')) afflict(cluster, 'slow', 250, node);
     cluster.run(250);
   }
+}
 
-  const moves = (cluster.listRuns('ip').length - before) / 2;
-  context.diagnostic(`${moves} moves in three minutes`);
-  assert.ok(moves >= 2 && moves <= 12, `${moves} moves`);
+test('an overload of five minutes moves the address once, and is reported once', () => {
+  const cluster = createCluster();
+  cluster.change(ALERT);
+  const readAlerts = collectAlerts(cluster);
+  const before = cluster.listRuns('ip').length;
+
+  overload(cluster, 5 * MINUTE);
+  assert.deepEqual(cluster.listRuns('ip').slice(before), ['stop n2', 'start n3']);
+  assert.deepEqual(readValues(cluster), ['1', '1', '1']);
+
+  const alerts = readAlerts(3 * MINUTE).filter(({ CRM_alert_kind }) => CRM_alert_kind === 'incident');
+  assert.ok(alerts.length <= 4, alerts.map(({ CRM_alert_desc }) => CRM_alert_desc).join('\n'));
+  assert.equal(alerts.at(-1)?.CRM_alert_incident_state, 'resolved');
+});
+
+for (const [symptom, limit] of [
+  ['erring', 20],
+  ['frozen', 80],
+] as const)
+  test(`the address leaves an overloaded node whose program is ${symptom} within ${limit} s`, () => {
+    const cluster = createCluster();
+    overload(cluster, MINUTE);
+    afflict(cluster, symptom, 2 * MINUTE, 'n3');
+    assert.equal(recordMoves(cluster, limit * 1000)[0], 'stop ip n3');
+  });
+
+test('a hang just after a switchover moves the address without a delay', () => {
+  const cluster = createCluster();
+  cluster.change('location first ip inf: n1');
+  cluster.run(3000);
+  cluster.change('location first ip 0: n1');
+  afflict(cluster, 'frozen', MINUTE, 'n1');
+  assert.equal(recordMoves(cluster, 6000)[0], 'stop ip n1');
 });
 
 test('the address leaves the node of a crashed program without a dampening', () => {

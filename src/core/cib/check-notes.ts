@@ -5,11 +5,13 @@ import { CHECK_STATES, type CheckNote } from '../model/url-check.ts';
 import { type AttributeValues, attribute, type XmlElement } from '../xml/element.ts';
 import type { Place } from './note-fields.ts';
 
-export const formatCheckNote = ({ state, call, reason, since }: CheckNote): AttributeValues => ({
-  check: state,
-  'check-call': call,
-  'check-reason': reason,
-  'check-since': since,
+export const formatCheckNote = (note: CheckNote): AttributeValues => ({
+  check: note.state,
+  'check-call': note.call,
+  'check-reason': note.reason,
+  'check-since': note.since,
+  'check-away': note.awayMs,
+  'check-unsteady': note.isUnsteady && 'true',
 });
 
 export function readCheckNote(history: XmlElement | undefined): CheckNote | undefined {
@@ -19,11 +21,14 @@ export function readCheckNote(history: XmlElement | undefined): CheckNote | unde
   const call = parseInteger(attribute(history, 'check-call'));
   const reason = attribute(history, 'check-reason');
   const since = parseInteger(attribute(history, 'check-since'));
+  const awayMs = parseInteger(attribute(history, 'check-away'));
   return {
     state,
     ...(call !== undefined && { call }),
     ...(reason !== undefined && { reason }),
     ...(since !== undefined && { since }),
+    ...(awayMs !== undefined && { awayMs }),
+    ...(attribute(history, 'check-unsteady') === 'true' && { isUnsteady: true }),
   };
 }
 

@@ -80,7 +80,7 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
     since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),
   }));
 
-/** A restart, a move, a crash or a maintenance ends the note, and not the outage. */
+/** A restart, a move, a crash or a maintenance ends the note, and not the outage. An overload can return with the next request. */
 export function listUnansweredChecks(status: ClusterStatus): readonly string[] {
   const { down, probations } = readServiceNotes(status.cib);
   const unstable = probations.flatMap(({ service, isUnstable }) => (isUnstable ? service : []));
@@ -88,7 +88,7 @@ export function listUnansweredChecks(status: ClusterStatus): readonly string[] {
 
   const waiting = listCheckedCopies(status).filter(
     ({ note, resource, node }) =>
-      note?.state === 'starting' || resource.flags.maintenance || node.maintenance,
+      note?.state === 'starting' || note?.isUnsteady || resource.flags.maintenance || node.maintenance,
   );
   return [
     ...troubled.flatMap(id => listPrimitiveIds(status, id)),

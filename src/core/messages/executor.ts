@@ -182,13 +182,14 @@ const CHECK_NOTE: Shape<CheckNote> = openRecord({
   call: optional(number()),
   reason: optional(ANY_TEXT),
   since: optional(number()),
+  awayMs: optional(number(ANY_SIZE)),
+  isUnsteady: optional(TRUE),
 });
 
 const CHECK_VERDICT: Shape<CheckVerdict> = openRecord({
   attribute: ANY_TEXT,
   serves: BOOLEAN,
   dampeningMs: number(ANY_SIZE),
-  hasTimedOut: optional(TRUE),
 });
 
 /** The actions of one node. */

@@ -44,10 +44,19 @@ export interface CheckNote {
   /** For `not-serving`: the text of the last outcome, and the time of the first bad one in seconds since 1970. */
   readonly reason?: string;
   readonly since?: number;
+  /**
+   * The time without a good answer when the note got its state: since the last good answer, or else since the end of the start.
+   * Absent if the service has served from the begin of its check, as after a cleanup.
+   */
+  readonly awayMs?: number;
+  /** For `serves`: an address has just arrived, or an overload has just caused a timeout. So an outage may not be over. */
+  readonly isUnsteady?: true;
 }
 
+const NOTE_FIELDS = ['state', 'call', 'reason', 'since', 'awayMs', 'isUnsteady'] as const;
+
 export const isSameNote = (left: CheckNote | undefined, right: CheckNote | undefined): boolean =>
-  (['state', 'call', 'reason', 'since'] as const).every(field => left?.[field] === right?.[field]);
+  NOTE_FIELDS.every(field => left?.[field] === right?.[field]);
 
 /** The value that the `check-attribute` of one resource should have on one node. */
 export interface CheckVerdict {
@@ -55,9 +64,10 @@ export interface CheckVerdict {
   readonly serves: boolean;
   /** The CIB gets the value when no node has changed the attribute for this long. */
   readonly dampeningMs: number;
-  /** The last outcome before a "no" was a timeout, as under an overload. */
-  readonly hasTimedOut?: true;
 }
+
+/** A parameter of a start: the `check-attribute` that is 0 on the node that the resource has left. */
+export const FOLLOWED_CHECK = 'CRM_meta_followed_check';
 
 export interface CheckTarget {
   readonly scheme: 'http' | 'https' | 'tcp';

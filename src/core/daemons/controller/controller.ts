@@ -174,7 +174,6 @@ export function deadline(state: State): Instant | undefined {
     ...[state, ...state.servedNodes.values()].flatMap(({ local }) => [
       local.rewriteAt,
       local.burst?.until,
-      ...[...local.sentVerdicts.values()].map(({ rest }) => rest?.until),
       ...local.waitingOrders.map(({ deadline }) => deadline),
     ]),
     ...dcDeadlines(state),

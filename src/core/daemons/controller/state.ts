@@ -184,15 +184,11 @@ export interface LocalState {
 }
 
 /** The verdict that the attribute manager has got last. */
-export interface SentVerdict extends CheckVerdict {
+interface SentVerdict extends CheckVerdict {
   /** The join of this node at that time. */
   readonly join: LocalJoin | undefined;
   /** When the CIB should have the value. */
   readonly dueAt: Instant;
-  /** The last time at which timeouts have turned the attribute to 0. */
-  readonly timedOutAt: Instant | undefined;
-  /** The rest after a 0 by repeated timeouts: its end, and whether a 1 waits for it. */
-  readonly rest: { readonly until: Instant; readonly isTaken: boolean } | undefined;
 }
 
 interface MetadataRequest {

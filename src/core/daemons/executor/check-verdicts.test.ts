@@ -51,7 +51,7 @@ test('a good answer within twice the timeout keeps a yes, and gains none', () =>
   assert.deepEqual(readVerdict(bench), RISEN);
 
   bench.play('overdue', 'overdue', 'serves', 'overdue');
-  assert.deepEqual(readVerdict(bench), { ...FALLEN, hasTimedOut: true });
+  assert.deepEqual(readVerdict(bench), FALLEN);
   bench.play('serves', ...slowAnswers);
   assert.equal(readVerdict(bench).serves, false);
 });

@@ -2,7 +2,7 @@
  * `check-attribute`: the verdict whether a service serves on its node, which the controller writes as a node attribute. Invariants:
  *
  * 1. The verdict is "no" after three bad outcomes in a row, when a start, stop or migration begins, and when a monitor finds the service
- *    inactive.
+ *    inactive. During an overload, only a long silence takes the place of three timeouts: see `overloads.ts`.
  * 2. It is "yes" after two good outcomes in a row.
  * 3. Nothing else changes it, but a change of `check-attribute` deletes it. It outlasts its check, which a cleanup or a maintenance ends.
  *    A "yes" outlasts this process: a node that restarts its daemons in maintenance loses its attributes, and would then lose its address.
@@ -15,6 +15,7 @@ import { findExecutorOptions } from '../../model/executor-options.ts';
 import { type CheckVerdict, DEFAULT_CHECK_TIMEOUT, MAX_BAD_OUTCOMES } from '../../model/url-check.ts';
 import { saveServingAttribute } from './active-resources.ts';
 import { getOptions } from './options.ts';
+import { isOverloaded, isSilentForTooLong } from './overloads.ts';
 import type { Check, Turn } from './state.ts';
 
 const MIN_GOOD_OUTCOMES = 2;
@@ -62,7 +63,8 @@ export function recordServiceDown(turn: Turn, action: ExecutorAction): void {
 }
 
 /** Changes the verdict if the last outcomes of the URL check require that. */
-export function updateVerdict(turn: Turn, { action, goodCount, missCount, request }: Check): void {
+export function updateVerdict(turn: Turn, check: Check): void {
+  const { action, goodCount, missCount } = check;
   const { checkAttribute: attribute, checkTimeoutMs = DEFAULT_CHECK_TIMEOUT } = getOptions(
     turn.state,
     action,
@@ -70,7 +72,8 @@ export function updateVerdict(turn: Turn, { action, goodCount, missCount, reques
 
   // Invariants 1 and 2: a single outcome must not move an address.
   const serves = goodCount >= MIN_GOOD_OUTCOMES;
-  const fails = missCount >= MAX_BAD_OUTCOMES;
+  const fails =
+    missCount >= MAX_BAD_OUTCOMES || (isOverloaded(check, turn.env.now) && isSilentForTooLong(check));
   if (attribute === undefined || !(serves || fails)) return;
 
   if (turn.state.verdicts.get(action.resource)?.serves === serves) {
@@ -84,9 +87,7 @@ export function updateVerdict(turn: Turn, { action, goodCount, missCount, reques
   // When a shared backend returns, one node can still wait for a request that is lost. The limit keeps a long timeout from delaying each return.
   const lostRequestMs = Math.min(TOLERATED_TIMEOUTS * checkTimeoutMs, 2 * intervalsMs);
   const dampeningMs = serves ? intervalsMs + lostRequestMs : intervalsMs;
-  // The verdict names a timeout as its cause, because that is the sign of an overload.
-  const hasTimedOut = request?.overdue !== undefined;
-  setVerdict(turn, action.resource, { attribute, serves, dampeningMs, ...(hasTimedOut && { hasTimedOut }) });
+  setVerdict(turn, action.resource, { attribute, serves, dampeningMs });
 }
 
 /**

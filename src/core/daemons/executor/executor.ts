@@ -57,7 +57,7 @@ import { reportTask, requestRemoteTask, type TaskRequest } from './remote/tasks.
 import { endKill, endRun, enforceTimeouts, handleExit, interruptStart, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
-import { handleAnswer, updateAllChecks } from './url-checks.ts';
+import { findRepeatDeadline, handleAnswer, repeatDueRequests, updateAllChecks } from './url-checks.ts';
 
 export type State = ExecutorState;
 export type Event = ExecutorEvent;
@@ -84,6 +84,7 @@ export function step(
 
   // Any event can have freed a queue or added work, so the handlers start nothing themselves.
   startNextActions(turn);
+  repeatDueRequests(turn);
   continueConnections(turn, state.runs);
   startAlerts(turn);
   exitWhenDone(turn);
@@ -97,8 +98,9 @@ export function deadline({
   remoteNodes,
   exitDeadline,
   pingDeadline,
+  checks,
 }: State): Instant | undefined {
-  let first = earliest(exitDeadline, pingDeadline);
+  let first = earliest(exitDeadline, pingDeadline, findRepeatDeadline(checks));
   for (const node of remoteNodes.values()) first = earliest(first, node.deadline);
   for (const run of runs.values()) first = earliest(first, run.deadline);
   return earliest(first, findFirstDueTime(queueIndex));

@@ -136,6 +136,11 @@ export interface Check {
   readonly isDue: boolean;
   /** The time of the last good outcome. */
   readonly servedAt: Instant | undefined;
+  /** The end of the start, if a start has begun the check. */
+  readonly startedAt: Instant | undefined;
+  /** Until the first good outcome after a start: the time of the next request, while none is pending. */
+  readonly repeatAt: Instant | undefined;
+  readonly arrival: Arrival | undefined;
   /** The verdict counts the good outcomes in a row, and the bad ones since the last answer that has kept the verdict. */
   readonly goodCount: number;
   readonly missCount: number;
@@ -147,6 +152,15 @@ export interface Check {
     | undefined;
   /** The result for the CIB, from the first monitor on. */
   readonly note: CheckNote | undefined;
+}
+
+/** An address that has come to this node for its `check-attribute`; see `overloads.ts`. */
+export interface Arrival {
+  readonly resource: string;
+  /** From then on, neither the arrival nor the last timeout of the overload is recent. */
+  readonly calmAt: Instant;
+  /** Present from the first timeout on. */
+  readonly overloadEnd: Instant | undefined;
 }
 
 export interface PendingRequest extends Pick<UrlRequest, 'timeoutMs' | 'waitMs'> {

@@ -46,14 +46,37 @@ test('the note has the time of the first bad request', () => {
 
 test('bad outcomes within the timeout of the start count only after the first good one', () => {
   const slow = new CheckBench();
-  // The requests of the seconds 0 and 10 do not count.
-  assert.deepEqual(slow.play(...repeat('silent', 4)), []);
+  // The requests of the seconds 0, 1 and 10 do not count.
+  assert.deepEqual(slow.play(...repeat('silent', 5)), []);
   assert.deepEqual(slow.play('silent'), ['check not-serving is silent']);
   const quick = new CheckBench();
   assert.deepEqual(quick.play('serves', ...repeat('error', 3)), [
     'check serves',
     'check not-serving is error',
   ]);
+});
+
+test('a request follows each second after a start, until the first good one', () => {
+  const bench = new CheckBench();
+  for (const second of [1, 2, 3]) {
+    bench.answer('silent');
+    bench.advanceTo(second * 1000 - 1);
+    assert.equal(bench.pending, undefined);
+    bench.advanceTo(second * 1000);
+  }
+  bench.answer('serves');
+  assert.equal(bench.state.checks.get('web')?.note?.awayMs, 3000);
+
+  bench.advanceTo(INTERVAL - 1);
+  assert.equal(bench.pending, undefined);
+});
+
+test('the notes of an outage have the time since the last good answer', () => {
+  const bench = new CheckBench();
+  bench.play('serves', ...repeat('error', 5));
+  assert.equal(bench.state.checks.get('web')?.note?.awayMs, 30_000);
+  bench.play('serves', 'serves');
+  assert.equal(bench.state.checks.get('web')?.note?.awayMs, 60_000);
 });
 
 test('without check-restart, no silence fails the monitor', () => {
@@ -187,11 +210,11 @@ test('a monitor that is requested again gets a new note with its next good answe
   bench.answer('serves');
   bench.orderMonitor(7);
   bench.answer('error');
-  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 2 });
+  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 2, awayMs: 0 });
   bench.advanceTo(INTERVAL);
   bench.endAgent(OCF.ok);
   bench.answer('serves');
-  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 7 });
+  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 7, awayMs: 0 });
 });
 
 test('the check ends with its monitor, its service, its resource and its option', () => {

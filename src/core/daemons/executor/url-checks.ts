@@ -2,7 +2,8 @@
  * `check-url` and `check-restart`: whether a running service serves. Invariants:
  *
  * 1. A request follows each run of the most frequent monitor that finds the service active. One is pending at a time, and only a lost one
- *    is replaced. See also `awaitsConfirmation`.
+ *    is replaced. After a start, one follows each second until the first good outcome, which ends the downtime. See also
+ *    `awaitsConfirmation`.
  * 2. A request is in no queue, so no action waits for it.
  * 3. A check ends with the last monitor, with an action that changes the resource, and with a change of its URL or address. It also ends
  *    when the most frequent monitor does not find the service active.
@@ -17,13 +18,13 @@
  */
 import { formatSeconds } from '../../base/duration-text.ts';
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
-import { addDuration, type Instant } from '../../base/time.ts';
+import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
-import type { ExecutorOptions } from '../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import {
   type CheckNote,
   DEFAULT_CHECK_TIMEOUT,
+  FOLLOWED_CHECK,
   isSameNote,
   MAX_BAD_OUTCOMES,
   type UrlAnswer,
@@ -40,6 +41,14 @@ import {
 import { getOptions, STARTING } from './options.ts';
 import { isActive, type Outcome } from './outcome.ts';
 import {
+  countMissUnderLoad,
+  createArrival,
+  followOverload,
+  isOverloaded,
+  isUnsteady,
+  MAX_SILENCE,
+} from './overloads.ts';
+import {
   type ActionRun,
   type Check,
   findMonitor,
@@ -52,12 +61,17 @@ import {
 } from './state.ts';
 
 const MIN_LOST_REQUEST_MS = 5000;
+const WARM_UP_INTERVAL = seconds(1);
 
 /** The service does not serve on this node before these operations and during them. */
 const INTERRUPTING: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
 
 /** Returns `undefined` for a resource without a URL. */
-function createCheck({ state }: Turn, action: ExecutorAction, countsFrom: Instant): Check | undefined {
+function createCheck(
+  { state }: Turn,
+  action: ExecutorAction,
+  times: Pick<Check, 'countsFrom' | 'startedAt'>,
+): Check | undefined {
   const { checkUrl: url, checkAddress: address } = getOptions(state, action);
   if (url === undefined) return undefined;
 
@@ -65,10 +79,12 @@ function createCheck({ state }: Turn, action: ExecutorAction, countsFrom: Instan
     action,
     url,
     address,
-    countsFrom,
+    ...times,
     request: undefined,
     isDue: false,
     servedAt: undefined,
+    repeatAt: undefined,
+    arrival: undefined,
     goodCount: 0,
     missCount: 0,
     bad: undefined,
@@ -104,6 +120,28 @@ export const endCheck = (turn: Turn, resource: string): void => setCheck(turn, r
 export function endCheckForAction(turn: Turn, action: ExecutorAction): void {
   endCheck(turn, action.resource);
   if (INTERRUPTING.has(action.operation)) recordServiceDown(turn, action);
+  followAddress(turn, action);
+}
+
+/** Records the arrival of an address in the checks that it follows, and deletes that record at its stop. */
+function followAddress(turn: Turn, { resource, operation, parameters }: ExecutorAction): void {
+  const { now } = turn.env;
+  const followed = parameters[FOLLOWED_CHECK];
+  if (followed === undefined && operation !== 'stop') return;
+
+  for (const [checked, check] of turn.state.checks) {
+    const arrives =
+      followed !== undefined && getOptions(turn.state, check.action).checkAttribute === followed;
+    if (arrives)
+      setCheck(turn, checked, markUnsteady({ ...check, arrival: createArrival(resource, now) }, now));
+    else if (check.arrival?.resource === resource) setCheck(turn, checked, { ...check, arrival: undefined });
+  }
+}
+
+function markUnsteady(check: Check, now: Instant): Check {
+  if (check.note?.state !== 'serves') return check;
+  const { isUnsteady: _, ...note } = check.note;
+  return { ...check, note: isUnsteady(check, now) ? { ...note, isUnsteady: true } : note };
 }
 
 export function endCheckWithoutMonitor(turn: Turn, resource: string): void {
@@ -118,7 +156,11 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   const { resource, operation, timeout } = action;
   // Invariant 4: after a start, promotion, demotion, migration or reload, the service has the timeout of that action to warm up.
   if (STARTING.has(operation))
-    setCheck(turn, resource, createCheck(turn, action, addDuration(startedAt, timeout)));
+    setCheck(
+      turn,
+      resource,
+      createCheck(turn, action, { countsFrom: addDuration(startedAt, timeout), startedAt: turn.env.now }),
+    );
 
   // A monitor that has not run to its end, as at the move of a remote connection, has found nothing.
   const isFoundDown = operation === 'monitor' && outcome.status === EXECUTION.done && !isActive(outcome);
@@ -146,8 +188,7 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
 /** Returns the time of the last good outcome, if the service has not served since. Its monitor has succeeded for longer. */
 export function findOutageStart(turn: Turn, resource: string): Instant | undefined {
   const check = turn.state.checks.get(resource);
-  const isOut = check?.note?.state === 'not-serving' || describeHang(turn, check) !== undefined;
-  return isOut ? check?.servedAt : undefined;
+  return check?.bad === undefined ? undefined : check.servedAt;
 }
 
 /** Applies changed options to the checks at once, because the next monitor may be an hour away. */
@@ -170,10 +211,25 @@ export function updateAllChecks(turn: Turn): void {
 const isLost = ({ sentAt, overdue, timeoutMs }: PendingRequest, now: Instant): boolean =>
   now - (overdue?.at ?? sentAt) >= Math.max(MIN_LOST_REQUEST_MS, 3 * timeoutMs);
 
-function selectTimes(options: ExecutorOptions): Pick<PendingRequest, 'timeoutMs' | 'waitMs'> {
+function selectTimes({ state, env }: Turn, check: Check): Pick<PendingRequest, 'timeoutMs' | 'waitMs'> {
+  const options = getOptions(state, check.action);
   const { checkTimeoutMs: timeoutMs = DEFAULT_CHECK_TIMEOUT, restartAfterMs = 0, checkAttribute } = options;
   const timeouts = checkAttribute === undefined ? 1 : TOLERATED_TIMEOUTS;
-  return { timeoutMs, waitMs: Math.max(timeouts * timeoutMs, restartAfterMs) };
+  // Only a request that waits for its answer can distinguish an overload from a hang.
+  const overloadMs = isOverloaded(check, env.now) ? MAX_SILENCE : 0;
+  return { timeoutMs, waitMs: Math.max(timeouts * timeoutMs, restartAfterMs, overloadMs) };
+}
+
+/** The time of the next request that follows no monitor. */
+export function findRepeatDeadline(checks: ReadonlyMap<string, Check>): Instant | undefined {
+  let first: Instant | undefined;
+  for (const { repeatAt } of checks.values()) first = earliest(first, repeatAt);
+  return first;
+}
+
+export function repeatDueRequests(turn: Turn): void {
+  for (const { action, repeatAt } of turn.state.checks.values())
+    if (repeatAt !== undefined && repeatAt <= turn.env.now) requestUrl(turn, action);
 }
 
 /** Sends the next request of the check, which begins here if the resource has none. */
@@ -181,7 +237,8 @@ function requestUrl(turn: Turn, monitor: ExecutorAction): void {
   const { now } = turn.env;
   const { resource, call } = monitor;
   // A check that no start has begun, as after a cleanup or a change of the URL, gets no time to warm up.
-  const old = turn.state.checks.get(resource) ?? createCheck(turn, monitor, now);
+  const old =
+    turn.state.checks.get(resource) ?? createCheck(turn, monitor, { countsFrom: now, startedAt: undefined });
   if (old === undefined) return;
 
   const check: Check = { ...old, action: monitor, note: old.note ?? { state: 'starting' } };
@@ -191,10 +248,10 @@ function requestUrl(turn: Turn, monitor: ExecutorAction): void {
     return;
   }
 
-  const times = selectTimes(getOptions(turn.state, monitor));
+  const times = selectTimes(turn, check);
   const effect = takeEffectId(turn);
   const pending: PendingRequest = { effect, call, sentAt: now, overdue: undefined, ...times };
-  setCheck(turn, resource, { ...check, request: pending, isDue: false });
+  setCheck(turn, resource, { ...check, request: pending, isDue: false, repeatAt: undefined });
 
   const { url, address } = check;
   const request = { url, ...(address !== undefined && { address }), ...times };
@@ -214,20 +271,31 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
   // The answer to a request of an ended check, or to a replaced one, may be about an earlier run of the service.
   if (old === undefined || request?.effect !== effect) return;
 
+  const { now } = turn.env;
   const isOverdue = answer.kind === 'overdue';
-  const overdue = { count: (request.overdue?.count ?? 0) + 1, at: turn.env.now };
+  const overdue = { count: (request.overdue?.count ?? 0) + 1, at: now };
   // A late answer is not counted, because its request has counted as bad with each outcome `overdue`.
   const isLate = !isOverdue && request.overdue !== undefined;
+  const counted: Check = {
+    ...old,
+    ...(!isLate && countOutcome(turn, old, request, answer)),
+    request: isOverdue ? { ...request, overdue } : undefined,
+    silence: extendSilence(turn, old, request, answer),
+    arrival: followOverload(old, answer, now),
+  };
+
   // A good answer within `TOLERATED_TIMEOUTS` times `check-timeout` keeps the verdict, because the overload would follow the address to
   // another node.
   const isTolerated = isLate && answer.kind === 'serves' && overdue.count <= TOLERATED_TIMEOUTS;
-  const check: Check = {
-    ...old,
-    ...(!isLate && countOutcome(turn, old, request, answer)),
-    ...(isTolerated && { missCount: 0 }),
-    request: isOverdue ? { ...request, overdue } : undefined,
-    silence: extendSilence(turn, old, request, answer),
-  };
+  const usualMissCount = isTolerated ? 0 : counted.missCount;
+  const hasExpired = isLate && answer.kind === 'silent';
+  const missCount = isOverloaded(counted, now)
+    ? countMissUnderLoad(old, answer, { hasExpired })
+    : usualMissCount;
+
+  const awaitsFirstAnswer = !isOverdue && counted.startedAt !== undefined && counted.servedAt === undefined;
+  const repeatAt = awaitsFirstAnswer ? addDuration(request.sentAt, WARM_UP_INTERVAL) : undefined;
+  const check = markUnsteady({ ...counted, missCount, repeatAt }, now);
   setCheck(turn, resource, check);
   updateVerdict(turn, check);
 
@@ -241,13 +309,14 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
 /** Returns the changes of a check for one good or bad outcome. */
 function countOutcome(
   { env }: Turn,
-  { note, bad, goodCount, missCount, countsFrom }: Check,
+  check: Check,
   { sentAt, call, overdue }: PendingRequest,
   answer: UrlAnswer,
 ): Partial<Check> {
+  const { note, bad, goodCount, missCount, countsFrom } = check;
   if (answer.kind === 'serves')
     return {
-      note: { state: 'serves', call },
+      note: { state: 'serves', call, ...measureAbsence(check, 'serves', env.now) },
       bad: undefined,
       goodCount: goodCount + 1,
       missCount: 0,
@@ -263,13 +332,31 @@ function countOutcome(
   // The note changes only after several bad outcomes in a row, but it has the time of the first one.
   const since = bad?.since ?? Math.floor((waitsSince + env.clockOffset) / 1000);
   const count = (bad?.count ?? 0) + 1;
-  const failure: CheckNote = { state: 'not-serving', reason: answer.text, since };
+  const failure: CheckNote = {
+    state: 'not-serving',
+    reason: answer.text,
+    since,
+    ...measureAbsence(check, 'not-serving', env.now),
+  };
   return {
     note: count < MAX_BAD_OUTCOMES ? note : failure,
     bad: { count, since },
     goodCount: 0,
     missCount: missCount + 1,
   };
+}
+
+/** Returns `awayMs` for a note with this state. The value changes only with the state, because each change is a write (invariant 5). */
+function measureAbsence(
+  { note, servedAt, startedAt, countsFrom }: Check,
+  state: CheckNote['state'],
+  now: Instant,
+): Pick<CheckNote, 'awayMs'> {
+  if (note?.state === state) return note.awayMs === undefined ? {} : { awayMs: note.awayMs };
+
+  // The check of a running service has found no outage.
+  if (state === 'serves' && note?.state === 'starting' && startedAt === undefined) return {};
+  return { awayMs: Math.round(now - (servedAt ?? startedAt ?? countsFrom)) };
 }
 
 /** Returns for how long the service has given no answer. Any answer, also an error, ends the silence. */

@@ -44,6 +44,7 @@ import {
   writeCib,
 } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
+import { markMovesByChecks } from './check-moves.ts';
 import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
 import { type DcState, NO_TRANSITION } from './dc-state.ts';
 import { dropEndedShields, endAbandonedDeletions, endUnsafeShields } from './deletions.ts';
@@ -362,7 +363,7 @@ export function startTransition(
   }
 
   // A previous transition has only long actions left, which the new one carries on (invariant 3).
-  const numbered = { ...markLoneGateStops(graph), id: transition };
+  const numbered = { ...markActions(turn, graph), id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
   const { activeTransition, started } =
@@ -388,6 +389,12 @@ export function startTransition(
   // Two results come with the graph: the notes about the services, and the failures that `self-heal` clears now.
   if (services !== undefined) writeServiceNotes(turn, services);
   if (healing !== undefined) takeHealingStep(turn, healing);
+}
+
+/** Adds the facts about the whole transition that an agent or an executor needs. */
+function markActions({ state: { cib, executorOptions } }: Turn, graph: TransitionGraph): TransitionGraph {
+  const marked = markLoneGateStops(graph);
+  return cib === undefined ? marked : markMovesByChecks(marked, cib, executorOptions.table);
 }
 
 function beginAlone(graph: TransitionGraph): Continuation {

@@ -64,32 +64,3 @@ test('an attribute is deleted when no resource names it any more', () => {
     'undefined after 2000',
   ]);
 });
-
-const TIMED_OUT = { ...DOWN, dampeningMs: 1000, hasTimedOut: true };
-
-/** The node a loses its 1 and serves again, while the CIB has `other` for the node b. Returns the values that the return sends. */
-function fallAndReturn(node: LoneController, fall, other = '1') {
-  report(node, RISEN).setAttributes('a', { serves: '1' });
-  report(node, fall).setAttributes('a', { serves: '0' }).setAttributes('b', { serves: other }).clear();
-  return takeValues(report(node, RISEN));
-}
-
-test('a node that loses the address by timeouts again rests for 30 s, also if the other node fails meanwhile', () => {
-  const node = start();
-  assert.deepEqual(fallAndReturn(node, TIMED_OUT), ['1 after 3000']);
-  assert.deepEqual(fallAndReturn(node, TIMED_OUT), []);
-  assert.deepEqual(takeValues(node.setAttributes('b', { serves: '0' }).advance(29_999)), []);
-  assert.deepEqual(takeValues(node.advance(1)), ['1 after 3000']);
-});
-
-test('no rest follows errors, a fault of all nodes, or timeouts after a long time', () => {
-  for (const [fall, other, pauseMs] of [
-    [{ ...DOWN, dampeningMs: 1000 }, '1', 0],
-    [TIMED_OUT, '0', 0],
-    [TIMED_OUT, '1', 120_000],
-  ]) {
-    const node = start();
-    fallAndReturn(node, fall, other);
-    assert.deepEqual(fallAndReturn(node.advance(pauseMs), fall, other), ['1 after 3000']);
-  }
-});

@@ -4,17 +4,14 @@
  * 1. An attribute is 1 if a resource that names it serves on the node. Without any verdict, it keeps its value.
  * 2. A value that does not reach the CIB, or is deleted there, is sent again: after a time, and at each step of a join.
  * 3. An attribute that no resource names any more is deleted.
- * 4. An overload follows the address, and would move it every few seconds. So a node that has lost the address by timeouts twice in a
- *    short time rests: its next 1 waits. A fault of all nodes causes no rest, because no node has lost the address to another.
  */
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
-import { sectionOf } from '../../../cib/sections.ts';
 import type { NodeListing } from '../../../messages/executor.ts';
 import { findExecutorOptions } from '../../../model/executor-options.ts';
 import type { CheckVerdict } from '../../../model/url-check.ts';
 import type { CheckValue } from '../../daemon-messages.ts';
-import type { LocalState, SentVerdict } from '../state.ts';
+import type { LocalState } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { nodeStateOf, readTransientAttribute } from './history.ts';
 import { onServedNode } from './served-node.ts';
@@ -23,9 +20,6 @@ import { onServedNode } from './served-node.ts';
 const WRITE_TIME = seconds(5);
 /** All nodes delete their values at nearly the same time. A rule should not see only some of them. */
 const DELETION_DAMPENING = seconds(2);
-
-const RELAPSE_TIME = seconds(120);
-const REST_TIME = seconds(30);
 
 const readValue = ({ state, env }: Turn, name: string): string | undefined =>
   readTransientAttribute(nodeStateOf(state.cib, env.node.id), name);
@@ -99,46 +93,9 @@ function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   const isInFlight = isSent && sent.join === join && turn.env.now < sent.dueAt;
   if (isInFlight || (isSent && readValue(turn, name) === value)) return;
 
-  // The address stays on the other node until the end of the rest (invariant 4). Only a 1 waits. `isTaken` records that the
-  // wait has begun.
-  if (serves && sent?.rest !== undefined && mustRest(turn, name, sent.rest)) {
-    const resting = { ...sent, rest: { ...sent.rest, isTaken: true } };
-    if (!sent.rest.isTaken) updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, resting) });
-    return;
-  }
-
   sendValue(turn, { name, value, dampeningMs });
   const dueAt = addDuration(turn.env.now, milliseconds(dampeningMs + WRITE_TIME));
-  const next = { ...verdict, join, dueAt, ...countTimeouts(turn, verdict, sent) };
-  updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, next) });
-}
-
-/** A second 0 by timeouts within `RELAPSE_TIME` starts a rest (invariant 4). */
-function countTimeouts(
-  { env: { now } }: Turn,
-  verdict: CheckVerdict,
-  sent: SentVerdict | undefined,
-): Pick<SentVerdict, 'timedOutAt' | 'rest'> {
-  const timedOutAt = sent?.timedOutAt;
-  if (!verdict.hasTimedOut) return { timedOutAt, rest: undefined };
-  if (sent?.serves === false) return { timedOutAt, rest: sent.rest };
-
-  const isRelapse = timedOutAt !== undefined && now - timedOutAt < RELAPSE_TIME;
-  return {
-    timedOutAt: now,
-    rest: isRelapse ? { until: addDuration(now, REST_TIME), isTaken: false } : undefined,
-  };
-}
-
-/** A rest that has begun continues when the other node loses its 1, too: then the address stays there. */
-function mustRest(turn: Turn, name: string, { until, isTaken }: NonNullable<SentVerdict['rest']>): boolean {
-  if (turn.env.now >= until) return false;
-  if (isTaken) return true;
-
-  const { cib } = turn.state;
-  const nodeStates = (cib && sectionOf(cib, 'status'))?.children ?? [];
-  const servesElsewhere = nodeStates.some(nodeState => readTransientAttribute(nodeState, name) === '1');
-  return readValue(turn, name) === '0' && servesElsewhere;
+  updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, { ...verdict, join, dueAt }) });
 }
 
 function sendValue({ effects, env }: Turn, fields: Omit<CheckValue, 'kind' | 'node'>): void {

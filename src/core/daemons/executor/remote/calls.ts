@@ -36,6 +36,7 @@ import {
   type Turn,
 } from '../state.ts';
 import { getCurrentAction } from '../stray-copies.ts';
+import { findRepeatDeadline, repeatDueRequests } from '../url-checks.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
 import { loseConnection } from './link.ts';
@@ -103,6 +104,7 @@ export function continueCalls(turn: Turn, connection: Connection): void {
     // The next holder may be connected already, and the daemon would then refuse a monitor of this one.
     enqueueDueActions(inner, { withoutRecurring: connection.phase === 'leaving' });
     startNextActions(inner);
+    if (connection.phase !== 'leaving') repeatDueRequests(inner);
   });
 
   // A run without a call is new. A call with `sendAt` is sent again after its pause.
@@ -283,7 +285,8 @@ export function findCallDeadline(connection: Connection): Instant | undefined {
 
   for (const { sendAt, checkAt } of calls.values())
     first = earliest(first, sendAt, silenceDeadline === undefined ? checkAt : undefined);
-  if (phase !== 'leaving') return earliest(first, findFirstDueTime(work.queueIndex));
+  if (phase !== 'leaving')
+    return earliest(first, findFirstDueTime(work.queueIndex), findRepeatDeadline(work.checks));
 
   // A leaving connection runs no recurring operation, so only its delayed actions count.
   for (const { delayed } of work.queues.values()) {
