@@ -47,9 +47,13 @@ export function AlertsPage(): ReactNode {
         {alerts?.length === 0 && <Empty>No alert is configured: failures and fencing are only logged.</Empty>}
         {alerts?.[0] && (
           <Table columns={['Alert', 'Recipient', 'Events', '']}>
-            {alerts.map((alert, index) => (
-              // biome-ignore lint/suspicious/noArrayIndexKey: two hidden URLs on one host are equal
-              <Recipient key={`${alert.id} ${index}`} {...alert} />
+            {alerts.map(alert => (
+              <Recipient
+                // The result of a test must not pass to the recipient that gets this id next.
+                key={`${alert.id} ${alert.recipientId} ${alerts.length}`}
+                alert={alert}
+                siblings={alerts.filter(({ id }) => id === alert.id)}
+              />
             ))}
           </Table>
         )}
@@ -70,24 +74,56 @@ export function AlertsPage(): ReactNode {
   );
 }
 
-const Recipient = ({ id, path, recipient, kinds }: AlertRecipient): ReactNode => (
-  <tr>
-    <th scope="row">
-      {id} <small>{path}</small>
-    </th>
-    <td>{recipient}</td>
-    <td>{kinds.join(', ')}</td>
-    <td>
-      <span className="actions">
-        <Permitted to="test-alerts">
-          <TrialButton run={() => backend.request(`POST alerts/${id}/test`, { query: { recipient } })}>
-            Send a test
-          </TrialButton>
-        </Permitted>
-        <StepButton verb="delete" subject={id} />
-      </span>
-    </td>
-  </tr>
+interface RecipientProps {
+  readonly alert: AlertRecipient;
+  /** All recipients of its alert. */
+  readonly siblings: readonly AlertRecipient[];
+}
+
+function Recipient({ alert, siblings }: RecipientProps): ReactNode {
+  const { id, path, recipient, recipientId, version, kinds } = alert;
+  const twins = siblings.filter(other => other.recipient === recipient);
+  const name = twins.length > 1 ? `${recipient} (${twins.indexOf(alert) + 1} of ${twins.length})` : recipient;
+  const test = { query: recipientId === '' ? {} : { recipientId }, version };
+  return (
+    <tr>
+      <th scope="row">
+        {id} <small>{path}</small>
+      </th>
+      <td>{name}</td>
+      <td>{kinds.join(', ')}</td>
+      <td>
+        <span className="actions">
+          <Permitted to="test-alerts">
+            <TrialButton run={() => backend.request(`POST alerts/${id}/test`, test)}>Send a test</TrialButton>
+          </Permitted>
+          {siblings.length === 1 ? (
+            <StepButton verb="delete" subject={id} />
+          ) : (
+            <Permitted to="test-alerts">
+              <Button onClick={() => dialogStore.set(<DeletionDialog {...alert} recipient={name} />)}>
+                Delete…
+              </Button>
+            </Permitted>
+          )}
+        </span>
+      </td>
+    </tr>
+  );
+}
+
+/** It acts at once, because the text of a draft cannot tell two hidden URLs apart. */
+const DeletionDialog = ({ id, recipient, recipientId, version }: AlertRecipient): ReactNode => (
+  <Dialog
+    title={`Delete a recipient of ${id}`}
+    manual="operating/monitoring.md#alerts"
+    action="Delete"
+    onSubmit={() => backend.request(`DELETE alerts/${id}/recipients/${recipientId}`, { version })}
+  >
+    <p>
+      From now on, <strong>{recipient}</strong> gets no alerts from {id}. The other recipients stay.
+    </p>
+  </Dialog>
 );
 
 const EVENTS = [

@@ -1,9 +1,10 @@
 /** The agents of this host, for `pacemaker-web`. They run with the account of the server. */
 
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Environment } from '../client/open.ts';
 import type { Trial } from '../core/api/inventory.ts';
+import { formatSpan } from '../core/base/duration-text.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { hideInOutput } from '../core/model/secrets.ts';
@@ -85,6 +86,17 @@ async function validateParameters(
   };
 }
 
+function describeFailure(program: string, error: ExecFileException, timeoutMs: number): string {
+  const { code, killed, signal, stderr = '' } = error;
+  if (code === 'ENOENT') return `${program} is not installed, or its interpreter is missing`;
+  if (code === 'EACCES') return `${program} is not executable for the account of this server`;
+  if (typeof code === 'string') return `${program} could not run (${code})`;
+  if (killed) return `${program} did not end within ${formatSpan(timeoutMs)}`;
+
+  const end = signal ? `was ended by ${signal}` : `exited with status ${code}`;
+  return [`${program} ${end}`, stderr.trim()].filter(Boolean).join(': ');
+}
+
 const BOOTH_TIMEOUT_MS = 60_000;
 
 const runBooth = (args: readonly string[], { PATH }: Environment): Promise<Trial> =>
@@ -94,10 +106,7 @@ const runBooth = (args: readonly string[], { PATH }: Environment): Promise<Trial
     killSignal: 'SIGKILL',
   }).then(
     () => ({ ok: true, message: '' }),
-    ({ stderr, message }: Error & { readonly stderr?: string }) => ({
-      ok: false,
-      message: stderr?.trim() || message,
-    }),
+    (error: ExecFileException) => ({ ok: false, message: describeFailure('booth', error, BOOTH_TIMEOUT_MS) }),
   );
 
 const TEST_INCIDENT = {
@@ -122,6 +131,9 @@ function sendAlert(alert: Alert, node: string, { PATH }: Environment): Promise<T
   };
   return promisify(execFile)(alert.path, { env, timeout: alert.timeout, killSignal: 'SIGKILL' }).then(
     () => ({ ok: true, message: `The agent succeeded on ${node}` }),
-    (error: Error) => ({ ok: false, message: hideInOutput(error.message.trim(), Object.entries(env)) }),
+    (error: ExecFileException) => {
+      const message = `On ${node}, ${describeFailure(alert.path, error, alert.timeout)}`;
+      return { ok: false, message: hideInOutput(message, Object.entries(env)) };
+    },
   );
 }

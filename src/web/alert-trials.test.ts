@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
+import { KEY, startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
 import { identifyAlert } from '../core/cib/alert-failures.ts';
 import { readAlerts } from '../core/cib/alerts.ts';
 import { readCib } from '../sim/steered-cluster.ts';
@@ -30,4 +30,26 @@ test('a good test of an alert ends the warning of its own node only, also in the
   assert.deepEqual(metrics.match(/^pacemaker_warning\{.*failed-alert.*/gm), [
     `pacemaker_warning{kind="failed-alert",severity="attention",subject="${other.member.name}"} 1`,
   ]);
+});
+
+test('the id of a recipient selects it among equal masks, and only for its version', async context => {
+  const urls = ['one', 'two', 'three'].map(key => `https://chat.example/${key}`);
+  const alert = `alert chat /bin/chat ${urls.map(url => `to "${url}"`).join(' ')}\n`;
+  const { call, node } = await startServer(context, startCluster(alert));
+  const [first, second] = (await call('GET alerts')).body;
+  assert.equal(first.recipient, second.recipient);
+  const headers = { Authorization: `Bearer ${KEY}`, 'If-Match': `"${second.version}"` };
+  const [trial, deletion] = [
+    `POST alerts/chat/test?recipientId=${second.recipientId}`,
+    `DELETE alerts/chat/recipients/${second.recipientId}`,
+  ];
+
+  assert.equal((await call(trial, { headers })).body.message, urls[1]);
+  assert.equal((await call(deletion)).status, 428);
+  assert.equal((await call(deletion, { headers })).body.isCommitted, true);
+
+  // The third recipient has that id now.
+  for (const line of [trial, deletion]) assert.equal((await call(line, { headers })).status, 412);
+  const left = readAlerts(readCib(node), { now: node.clock() }).map(({ recipient }) => recipient);
+  assert.deepEqual(left, [urls[0], urls[2]]);
 });

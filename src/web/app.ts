@@ -7,6 +7,7 @@ import { compress } from 'hono/compress';
 import { secureHeaders } from 'hono/secure-headers';
 import { acceptKey, refuseForeignHosts, refuseForeignPages } from './access.ts';
 import { AGENT_ROUTES, createCatalogueRoute } from './api/agents.ts';
+import { ALERT_ROUTES } from './api/alerts.ts';
 import { CHANGE_ROUTES } from './api/changes.ts';
 import { FENCING_ROUTES } from './api/fencing.ts';
 import { HISTORY_ROUTES } from './api/history.ts';
@@ -56,6 +57,7 @@ export function createApp(services: Services, monitoring: Hono, pageFolder: stri
     ...HISTORY_ROUTES,
     ...LOG_ROUTES,
     ...AGENT_ROUTES,
+    ...ALERT_ROUTES,
     createCatalogueRoute(services),
     ...FENCING_ROUTES,
     ...createUserRoutes(),

@@ -74,6 +74,9 @@ export interface AlertRecipient {
   readonly id: string;
   readonly path: string;
   readonly recipient: string;
+  /** Empty for an alert without recipients. It holds only for this `version` of the configuration. */
+  readonly recipientId: string;
+  readonly version: string;
   readonly kinds: readonly string[];
 }
 

@@ -16,6 +16,7 @@ export interface Alert {
   readonly id: string;
   readonly path: string;
   readonly recipient?: string;
+  readonly recipientId?: string;
   readonly timeout: Duration;
   readonly timestampFormat: string;
   /** Instance attributes, which the agent gets as environment variables. */
@@ -50,6 +51,7 @@ export function readAlerts(cib: XmlElement, context: RuleContext): readonly Aler
         ...readFilter(alert, recipientMeta),
         ...readMeta(recipientMeta),
         recipient: attribute(recipient, 'value') ?? '',
+        recipientId: attribute(recipient, 'id') ?? '',
         parameters: new Map([...parameters, ...readPairs(recipient, 'instance_attributes')]),
       };
     });

@@ -1,11 +1,7 @@
-/** Resource agents and alert agents. */
+/** Resource agents and fence agents. */
 
 import { z } from 'zod';
-import type { Trial } from '../../core/api/inventory.ts';
 import { AGENT_KINDS } from '../../core/api/inventory.ts';
-import { findFailedOutcome, identifyAlert, xpathOfAlertFailure } from '../../core/cib/alert-failures.ts';
-import { type Alert, readAlerts } from '../../core/cib/alerts.ts';
-import { hideInText, hideRecipient } from '../../core/model/secrets.ts';
 import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { AgentCatalogue } from '../agent-catalogue.ts';
@@ -14,7 +10,7 @@ import { prepareChange } from '../commit.ts';
 import { reportMissing } from '../errors.ts';
 import type { Services } from '../services.ts';
 import { defineRoute, type Route } from './route.ts';
-import { CHANGE, NAME, NAMES, PROBLEM, TRIAL } from './schemas.ts';
+import { CHANGE, NAME, NAMES, PROBLEM } from './schemas.ts';
 
 const DESCRIBED = z.strictObject({ name: z.string(), summary: z.string(), help: z.string() });
 const PARAMETER = DESCRIBED.extend({ default: z.string(), isRequired: z.boolean(), values: NAMES });
@@ -65,33 +61,6 @@ export const AGENT_ROUTES = [
     reply: z.array(PROBLEM),
     handle: (caller, _, change) => validateChange(caller, change),
   }),
-  defineRoute({
-    method: 'get',
-    path: '/alerts',
-    summary: 'The enabled alerts, once for each recipient',
-    reply: z.array(z.strictObject({ id: z.string(), path: z.string(), recipient: z.string(), kinds: NAMES })),
-    handle: caller =>
-      listAlerts(caller).map(({ id, path, recipient = '', kinds }) => ({
-        id,
-        path,
-        recipient: showRecipient(recipient),
-        kinds: [...kinds],
-      })),
-  }),
-  defineRoute({
-    method: 'post',
-    path: '/alerts/:id/test',
-    summary: 'Run an alert agent on this host with a harmless event',
-    parameters: z.strictObject({ id: NAME, recipient: z.string().optional().describe('Default: the first') }),
-    reply: TRIAL,
-    handle: async (caller, { id, recipient }) => {
-      requireWriteAccess(caller, 'alerts');
-      const [first, ...others] = selectRecipients(listAlerts(caller), { id, recipient });
-      let trial = await testAlert(caller, first ?? reportMissing(`alert ${id}`));
-      for (const alert of others) if (trial.ok) trial = await testAlert(caller, alert);
-      return trial;
-    },
-  }),
 ];
 
 export function createCatalogueRoute({ agents }: Services): Route {
@@ -105,31 +74,6 @@ export function createCatalogueRoute({ agents }: Services): Route {
     reply: z.strictObject({ agents: z.array(DESCRIBED), isComplete: z.boolean() }),
     handle: (_, { of }) => catalogue.read(of),
   });
-}
-
-const listAlerts = (caller: Caller) => readAlerts(readState(caller).cib, caller.cluster.clock());
-
-const showRecipient = (recipient = ''): string => hideRecipient(hideInText(recipient));
-
-/** A hidden URL stands for all recipients on its host. */
-function selectRecipients(
-  alerts: readonly Alert[],
-  { id, recipient }: { readonly id: string; readonly recipient?: string | undefined },
-): readonly Alert[] {
-  const own = alerts.filter(alert => alert.id === id);
-  if (!recipient) return own.slice(0, 1);
-  return own.filter(alert => [alert.recipient, showRecipient(alert.recipient)].includes(recipient));
-}
-
-/** A good test ends the warning about a failed run on this node. */
-async function testAlert(caller: Caller, alert: Alert): Promise<Trial> {
-  const node = (await caller.cluster.readLocalNode())?.name ?? '';
-  const trial = await caller.agents.sendAlert(alert, node);
-
-  const place = { node, key: identifyAlert(alert) };
-  if (trial.ok && findFailedOutcome(readState(caller).cib, place) !== undefined)
-    await caller.cluster.query({ kind: 'cib', operation: 'delete', xpath: xpathOfAlertFailure(place) });
-  return trial;
 }
 
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */

@@ -96,17 +96,22 @@ export const CHANGE_ROUTES = [
   }),
 ];
 
-/** A text names the version that it is based on, so that it does not overwrite the change of another user. */
-function commitText(caller: Caller, change: Change, options: CommitOptions) {
-  const basis = parseTag(caller.context.req.header('If-Match'));
+const readBasis = ({ context }: Caller): string | undefined => parseTag(context.req.header('If-Match'));
+
+export function refuseOtherVersion(caller: Caller): void {
   const version = formatConfigurationVersion(requireCib(caller));
-  if (basis === undefined && options.token === undefined && options.plan === undefined)
+  if ((readBasis(caller) ?? version) !== version)
+    throw new ApiError(412, 'changed', `The configuration was changed meanwhile: its version is ${version}`);
+}
+
+/** A text names the version that it is based on, so that it does not overwrite the change of another user. */
+export function commitText(caller: Caller, change: Change, options: CommitOptions) {
+  refuseOtherVersion(caller);
+  if (readBasis(caller) === undefined && options.token === undefined && options.plan === undefined)
     throw new ApiError(
       428,
       'no-version',
       'Send the token of the plan, or the ETag of the configuration in If-Match',
     );
-  if (basis !== undefined && basis !== version)
-    throw new ApiError(412, 'changed', `The configuration was changed meanwhile: its version is ${version}`);
   return commitChange(caller, change, options);
 }
