@@ -61,6 +61,22 @@ test('parameters that the agent of a running service rejects are a risk', async 
   assert.match(body.risks[0].message, /^db is running, .* rejects the new parameters:\nno word$/);
 });
 
+test('a missing agent or unit is a risk for a running service, and a warning for a stopped one', async context => {
+  const resources =
+    'primitive db ocf:test:Echo params word=x\nprimitive old ocf:test:Echo meta target-role=Stopped';
+  const { call } = await startServer(context, startCluster(resources));
+  const listRejections = async (update: string): Promise<string> => {
+    const { risks } = (await call('POST plan', { body: { update } })).body;
+    return risks.flatMap(({ kind, message }) => (kind === 'rejection' ? message : [])).join();
+  };
+  assert.match(await listRejections('primitive db ocf:test:Eco'), /^db is running, and stays down: agent /);
+  assert.match(
+    await listRejections('primitive db systemd:ecco'),
+    /^db is running, and stays down: .* no unit/,
+  );
+  assert.equal(await listRejections('primitive old ocf:test:Eco meta target-role=Stopped'), '');
+});
+
 test('no agent runs for the plan of a user without write access to resources', async context => {
   const { call, services } = await startServer(
     context,

@@ -27,17 +27,28 @@ export async function checkAgents(
     .filter((_, i) => !arePrograms[i])
     .map(({ id, path }) => ({ object: id, message: describeMissingAlertAgent(path) }));
   const checks = new Map<string, Check>();
-  const describe = async (primitive: Primitive | undefined): Promise<readonly string[]> => {
-    if (primitive === undefined) return [];
-    const name = formatAgent(primitive.agent);
-    if (!checks.has(name)) checks.set(name, await createCheck(agents, name));
-    return checks.get(name)?.(primitive) ?? [];
+  const getCheck = async ({ agent }: Primitive): Promise<Check> => {
+    const name = formatAgent(agent);
+    const check = checks.get(name) ?? (await createCheck(agents, name));
+    checks.set(name, check);
+    return check;
   };
-  for (const { primitive, old } of primitives) {
-    const known = await describe(old);
-    for (const message of await describe(primitive))
-      if (!known.includes(message)) problems.push({ object: primitive.id, message });
+  const outages: Risk[] = [];
+  for (const { primitive, old, isActive } of primitives) {
+    const { id: object } = primitive;
+    const known = old === undefined ? [] : (await getCheck(old)).describe(old);
+    const { isMissing, describe } = await getCheck(primitive);
+    for (const message of describe(primitive).filter(text => !known.includes(text))) {
+      if (isMissing && isActive)
+        outages.push({
+          kind: 'rejection',
+          object,
+          message: `${object} is running, and stays down: ${message}`,
+        });
+      else problems.push({ object, message });
+    }
   }
+
   const installed = primitives.length === 0 ? [] : await agents.list();
   const testable = primitives.filter(
     ({ primitive, firstStart }) =>
@@ -47,7 +58,7 @@ export async function checkAgents(
     selectValidations(testable, { isRoot: false }).map(part => validate(agents, part, localNode)),
   );
   return {
-    risks: [...rejections.flat(), ...(await listShortStops(agents, stops, localNode))],
+    risks: [...outages, ...rejections.flat(), ...(await listShortStops(agents, stops, localNode))],
     warnings: problems,
   };
 }
@@ -66,7 +77,13 @@ async function listShortStops(
   return risks;
 }
 
-type Check = (primitive: Primitive) => readonly string[];
+interface Check {
+  /** The host lacks the agent or the unit. */
+  readonly isMissing?: true;
+  readonly describe: (primitive: Primitive) => readonly string[];
+}
+
+const NO_CHECK: Check = { describe: () => [] };
 
 async function createCheck(agents: Agents, name: string): Promise<Check> {
   if (name.startsWith('systemd:')) {
@@ -74,17 +91,22 @@ async function createCheck(agents: Agents, name: string): Promise<Check> {
     const isKnown =
       /[.@]/.test(name.replace(/\.service$/, '')) ||
       (await agents.listUnits()).includes(name.replace(/\.service$/, ''));
-    return () => (isKnown ? [] : [`this host has no unit file for ${name}`]);
+    return isKnown
+      ? NO_CHECK
+      : { isMissing: true, describe: () => [`this host has no unit file for ${name}`] };
   }
-  if (!/^(?:ocf|stonith):/.test(name)) return () => [];
+  if (!/^(?:ocf|stonith):/.test(name)) return NO_CHECK;
   // Any other name could be the path of a program.
   if (!(await agents.list()).includes(name)) {
     const hint = suggestName(name, await agents.list());
-    return () => [`agent ${name} is not installed on this host${hint === undefined ? '' : `; ${hint}`}`];
+    const message = `agent ${name} is not installed on this host${hint === undefined ? '' : `; ${hint}`}`;
+    return { isMissing: true, describe: () => [message] };
   }
   const metadata = parseXml((await agents.readMetadata(name)) ?? '');
-  if (!metadata.ok) return () => [`agent ${name} prints no valid metadata`];
-  return primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message);
+  if (!metadata.ok) return { describe: () => [`agent ${name} prints no valid metadata`] };
+  return {
+    describe: primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message),
+  };
 }
 
 async function validate(

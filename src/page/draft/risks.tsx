@@ -27,7 +27,7 @@ const toSentence = (text: string): string =>
       /^(?:this|the|constraint|with|without|if) /,
       word => word.charAt(0).toUpperCase() + word.slice(1),
     )
-    .replace(/\.?$/, '.');
+    .replace(/(?<![.?])$/, '.');
 
 export function Risks({
   plan,

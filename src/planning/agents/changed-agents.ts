@@ -16,6 +16,7 @@ export interface ChangedPrimitive {
   readonly primitive: Primitive;
   /** Absent for a new one. */
   readonly old: Primitive | undefined;
+  readonly isActive: boolean;
   /** A node on which it runs, if it gets new parameters or another OCF agent. */
   readonly activeNode: string | undefined;
   /** The first start of a new primitive that its agent can judge. */
@@ -87,6 +88,7 @@ function listChangedPrimitives(input: ScheduleInput, after: XmlElement): readonl
     return {
       primitive,
       old,
+      isActive: active.has(primitive.id),
       activeNode: needsValidation ? active.get(primitive.id) : undefined,
       firstStart: firstStarts.get(primitive.id),
     };
