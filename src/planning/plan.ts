@@ -44,7 +44,7 @@ import type { Risk } from './risks/risk.ts';
 import { fillHiddenDigests, hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
-import { explainStops } from './stop-reasons.ts';
+import { explainFencings, explainStops } from './stop-reasons.ts';
 
 export interface Plan {
   /** The version of the configuration before the change: `admin_epoch.epoch`. */
@@ -98,7 +98,7 @@ export const createPlan = (input: ScheduleInput, changed: XmlElement, options: P
 
 function computePlan(input: ScheduleInput, changed: XmlElement, options: PlanOptions): Plan {
   const { error: problems = [], warning: warnings = [] } = checkChange(input.cib, changed);
-  if (problems.length > 0) return createFailedPlan(input.cib, problems);
+  if (problems.length > 0) return { ...createFailedPlan(input.cib, problems), warnings };
   const unknownNames =
     options.assumptions &&
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
@@ -107,7 +107,7 @@ function computePlan(input: ScheduleInput, changed: XmlElement, options: PlanOpt
   const settled = options.isQuick ? undefined : settle(input, { begun: first });
   const transitions = settled?.transitions ?? first;
   const actions = collectActions(transitions, options.durations);
-  const allEffects = explainStops(collectEffects(transitions), transitions);
+  const allEffects = explainFencings(explainStops(collectEffects(transitions), transitions), options.steps);
   const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
   const effects = allEffects.map(effect =>
     due.effects.has(effect.text) ? { ...effect, isDueAnyway: true as const } : effect,

@@ -15,7 +15,7 @@ export interface LogPlace {
   readonly members: readonly string[];
 }
 
-/** The last failure decides. Without one, the log is that of the main member, on a node where it is active. */
+/** The last failure decides. Without one, the log is that of the main member, on a node where it is active or has run last. */
 export function chooseLogPlace(status: ClusterStatus, id: string, givenNode?: string): LogPlace | Failure {
   const members = listPrimitiveIds(status, stripInstanceNumber(id));
   if (members.length === 0) return failWith(`resource ${id} does not exist`);
@@ -38,10 +38,22 @@ export function chooseLogPlace(status: ClusterStatus, id: string, givenNode?: st
   const resource = ranked.at(-1) ?? id;
 
   const activeNodes = [resource, ...members].flatMap(listInstances).flatMap(({ activeOn }) => activeOn);
-  const place = node ?? (activeNodes.find(({ online }) => online) ?? activeNodes[0])?.name;
+  const activeNode = activeNodes.find(({ online }) => online) ?? activeNodes[0];
+  const place = node ?? activeNode?.name ?? findLastNode(status, resource);
   if (place === undefined)
     return failWith(`${id} is not active and has no failure; name the node whose log you want`);
   return { resource, node: place, members };
+}
+
+/** The node on which a stopped primitive has run last. */
+function findLastNode({ nodeHistories }: ClusterStatus, id: string): string | undefined {
+  const stops = [...nodeHistories].flatMap(([node, { resources }]) =>
+    resources
+      .filter(history => stripInstanceNumber(history.id) === id)
+      .flatMap(({ records }) => records.filter(({ operation }) => operation === 'stop'))
+      .map(record => ({ node, time: getChangeTime(record) ?? 0 })),
+  );
+  return stops.toSorted((left, right) => left.time - right.time).at(-1)?.node;
 }
 
 /** A unit ranks above other agents. The connection to a bundle's container has no agent that could print. */

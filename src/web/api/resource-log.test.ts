@@ -45,6 +45,16 @@ test('the log of a group is that of its unit on the active node', async context 
   assert.equal((await call(`GET resources/store/log?node=${other}`)).body.node, other);
 });
 
+test('the log of a stopped service is that of its last node', async context => {
+  const stopping = startCluster('primitive job ocf:test:Echo\nlocation job-home job inf: punnet');
+  const { call, settle } = await startServer(context, stopping);
+  await call('POST resources/job/stop');
+  await settle();
+  const { resources } = (await call('GET status')).body;
+  assert.deepEqual(resources.find(({ id }) => id === 'job').cells, {});
+  assert.equal((await call('GET resources/job/log')).body.node, 'punnet');
+});
+
 test('a missing resource or node is named', async context => {
   const { call } = await startServer(context, cluster);
   for (const [path, message] of [

@@ -17,7 +17,7 @@ export const RESOURCE_LOG_ROUTE = defineRoute({
   parameters: z.strictObject({
     id: NAME,
     node: NAME.optional().describe(
-      'Default: the node of the last failure, or else one where the resource is active',
+      'Default: the node of the last failure, or else one where the resource is active or has run last',
     ),
   }),
   reply: z.strictObject({
