@@ -29,6 +29,8 @@ export interface JournalEntry {
   readonly id: number;
   /** ISO 8601. */
   readonly time: string;
+  /** Of a transition: the time of its last result. `text` is true from then on, and `time` is that of its begin. */
+  readonly end?: string;
   readonly kind: (typeof ENTRY_KINDS)[number];
   readonly text: string;
   readonly details: string;
@@ -247,9 +249,11 @@ function describeTransition(
         `${resource} ${formatElapsed(durationMs)}${formatPrecision(precision)}`,
     ),
   );
+  const lastResult = results.at(-1);
   const origin = first.kind === 'decision' ? [`began with transition ${first.transition}`] : [];
   return {
     kind: 'transition',
+    ...(lastResult && { end: new Date(lastResult.time).toISOString() }),
     text:
       summarizeResults(results, decisions) ||
       formatNames(decisions.map(decision => describeDecision({ ...decision, reasons: [] }))),

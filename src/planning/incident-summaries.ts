@@ -18,6 +18,8 @@ export const INCIDENT_STATES = ['routine', 'open', 'resolved'] as const;
 export interface IncidentSummary {
   readonly id: string;
   readonly time: string;
+  /** Its entries in the history begin at this id. */
+  readonly firstId: number;
   readonly state: (typeof INCIDENT_STATES)[number];
   /** The first fault, or else the first cause. */
   readonly title: string;
@@ -47,6 +49,7 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
       return {
         id: incident.events[0]?.id ?? '',
         time: formatTime(incident.begin),
+        firstId: incident.events[0]?.order ?? 0,
         state:
           listTroubles(incident).length === 0
             ? 'routine'

@@ -17,7 +17,7 @@ import { DifferenceView } from '../parts/difference.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { count, DAY_MS, Time } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
-import { Incidents } from './incidents.tsx';
+import { chooseIncident, Incidents } from './incidents.tsx';
 
 const SPAN_TITLES = { '': 'All', week: 'Week', day: 'Day', hour: 'Hour' };
 const SPANS = new Map([
@@ -33,9 +33,10 @@ const reveal = (element: HTMLElement | null): void =>
   element?.firstElementChild?.scrollIntoView({ block: 'nearest' });
 
 export function HistoryPage(): ReactNode {
-  const { view, filter, event } = useSelection();
+  const selection = useSelection();
+  const { view, filter, event } = selection;
   const { time, revision } = useLive();
-  const { entries: all, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
+  const { entries: all, history, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
   const incidents = useRequest<readonly IncidentSummary[]>('GET incidents', revision);
   if (all === undefined || incidents.answer === undefined)
     return <Pending error={error ?? incidents.error} />;
@@ -44,7 +45,11 @@ export function HistoryPage(): ReactNode {
       ? !isBackground
       : `${text} ${details} ${subjects} ${lines}`.toLowerCase().includes(filter.toLowerCase()),
   );
-  const selected = all.find(({ id }) => `${id}` === event) ?? entries.at(-1);
+  const choice = chooseIncident(incidents.answer, selection);
+  const firstId = choice.selected?.firstId ?? Number.POSITIVE_INFINITY;
+  // Without a chosen event, the details are those of the cause of the incident. A short span can lack it.
+  const selected =
+    all.find(({ id }) => `${id}` === event) ?? history.find(({ id }) => id >= firstId) ?? entries.at(-1);
   const ofKind = (...kinds: readonly JournalEntry['kind'][]) =>
     entries.filter(({ kind }) => kinds.includes(kind));
   const lanes = {
@@ -64,7 +69,7 @@ export function HistoryPage(): ReactNode {
           onChange={({ target }) => select({ filter: target.value })}
         />
       </Title>
-      <Incidents all={incidents.answer} />
+      <Incidents {...choice} />
       <Sheet
         title="Time line"
         tools={<Tabs options={SPAN_TITLES} value={view} onChange={view => select({ view })} />}
@@ -98,13 +103,22 @@ export function HistoryPage(): ReactNode {
   );
 }
 
-function Details({ time, kind, text, details, lines, differences, actions }: JournalEntry): ReactNode {
+function Details({
+  time,
+  end = time,
+  kind,
+  text,
+  details,
+  lines,
+  differences,
+  actions,
+}: JournalEntry): ReactNode {
   const [view, setView] = useState('times');
   const tools = actions.length > 0 && (
     <Tabs options={{ times: 'Times', list: 'List' }} value={view} onChange={setView} />
   );
   return (
-    <Sheet title="What happened" tools={tools} hint={<Time value={time} />}>
+    <Sheet title="What happened" tools={tools} hint={<Time value={end} />}>
       <p className="form">
         <strong>{text}</strong>
         <span className="hint">{details}</span>

@@ -3,19 +3,24 @@ import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { formatPrecision } from '../../core/events/sentences.ts';
 import type { IncidentSummary } from '../../planning/incident-summaries.ts';
-import { select, useSelection } from '../data/selection.ts';
+import { type Selection, select } from '../data/selection.ts';
 import { Empty, Sheet, State } from '../parts/controls.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
-import { Time } from '../parts/text.tsx';
+import { count, Time } from '../parts/text.tsx';
 
 const STATES = {
   open: { symbol: 'failed', text: 'Not resolved' },
-  resolved: { symbol: 'attention', text: 'Resolved' },
+  resolved: { symbol: 'running', text: 'Resolved' },
   routine: { symbol: 'changed', text: 'Routine work' },
 } as const;
 
-export function Incidents({ all }: { readonly all: readonly IncidentSummary[] }): ReactNode {
-  const { filter, incident } = useSelection();
+interface Choice {
+  readonly incidents: readonly IncidentSummary[];
+  readonly selected: IncidentSummary | undefined;
+}
+
+/** The incidents that match the filter. Without a choice, the last fault is selected. */
+export function chooseIncident(all: readonly IncidentSummary[], { filter, incident }: Selection): Choice {
   const incidents = all.filter(({ title, causes, decisions, actions }) =>
     `${title} ${causes} ${decisions} ${actions.map(({ text }) => text)}`
       .toLowerCase()
@@ -25,13 +30,24 @@ export function Incidents({ all }: { readonly all: readonly IncidentSummary[] })
     incidents.find(({ id }) => id === incident) ??
     incidents.findLast(({ state }) => state !== 'routine') ??
     incidents.at(-1);
-  const open = incidents.filter(({ state }) => state === 'open').length;
+  return { incidents, selected };
+}
+
+function countStates(incidents: readonly IncidentSummary[]): string {
+  const { open = [], resolved = [], routine = [] } = Object.groupBy(incidents, ({ state }) => state);
+  const faults = open.length + resolved.length;
+  const parts = [
+    faults === 0 ? 'none' : count(faults, 'incident'),
+    open.length > 0 && `${open.length} not resolved`,
+    routine.length > 0 && count(routine.length, 'routine change'),
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
+export function Incidents({ incidents, selected }: Choice): ReactNode {
   return (
     <div className="columns">
-      <Sheet
-        title="Incidents"
-        hint={open === 0 ? incidents.length : `${open} of ${incidents.length} not resolved`}
-      >
+      <Sheet title="Incidents" hint={countStates(incidents)}>
         {incidents.length === 0 && <Empty>No incident matches.</Empty>}
         <div className="events incidents">
           {incidents.toReversed().map(({ id, time, state, title, cost }) => (
@@ -39,7 +55,7 @@ export function Incidents({ all }: { readonly all: readonly IncidentSummary[] })
               key={id}
               type="button"
               aria-current={id === selected?.id}
-              onClick={() => select({ incident: id })}
+              onClick={() => select({ incident: id, event: '' })}
             >
               <Time value={time} />
               <StateSymbol name={STATES[state].symbol} />

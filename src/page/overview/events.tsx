@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
+import { getOutcomeTime, sortByOutcome } from '../../planning/outcome-times.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';
 import { select } from '../data/selection.ts';
@@ -36,8 +37,8 @@ interface TimeLineProps {
 /** The time line serves the pointer only: the list has the same events. Of the events at one position, a problem is shown. */
 export function TimeLine({ lanes, spanMs }: TimeLineProps): ReactNode {
   const begin = useLive().time - spanMs;
-  const locate = ({ time }: JournalEntry): number =>
-    Math.min(Math.round((POSITIONS * (Date.parse(time) - begin)) / spanMs) / POSITIONS, 1);
+  const locate = (entry: JournalEntry): number =>
+    Math.min(Math.round((POSITIONS * (Date.parse(getOutcomeTime(entry)) - begin)) / spanMs) / POSITIONS, 1);
   const toMark = ([position, entries]: [number, Entries]): ReactNode => {
     const entry = entries.findLast(({ isProblem }) => isProblem) ?? entries.at(-1);
     return (
@@ -99,7 +100,7 @@ export const EventList = ({
         to={{ page: 'history', event: `${entry.id}` }}
         aria-current={entry.id === selected}
       >
-        <Time value={entry.time} />
+        <Time value={getOutcomeTime(entry)} />
         <EventSymbol {...entry} />
         <span>
           <strong>{entry.text}</strong> {entry.kind === 'configuration' && entry.details}
@@ -113,7 +114,8 @@ export const EventList = ({
 export function useEntries(spanMs: number) {
   const { answer, error } = useHistory();
   const { time } = useLive();
-  return { entries: answer?.filter(entry => Date.parse(entry.time) >= time - spanMs), error };
+  const entries = answer?.filter(entry => Date.parse(getOutcomeTime(entry)) >= time - spanMs);
+  return { entries: entries && sortByOutcome(entries), history: answer ?? [], error };
 }
 
 /** Says so if the history is shorter than the span that the page shows. */

@@ -228,6 +228,7 @@ export const DOWNTIME = z.strictObject({
 export const INCIDENT = z.strictObject({
   id: z.string(),
   time: z.string(),
+  firstId: z.int().describe('Its entries in the history begin at this id'),
   state: z
     .enum(INCIDENT_STATES)
     .describe('routine: nothing has failed. open: a service or node has not returned'),
@@ -244,6 +245,7 @@ export const INCIDENT = z.strictObject({
 export const ENTRY = z.strictObject({
   id: z.int(),
   time: z.string(),
+  end: z.string().optional().describe('Of a transition, which begins at "time": the time of its last result'),
   kind: z.enum(ENTRY_KINDS),
   text: z.string(),
   details: z.string(),
