@@ -150,6 +150,10 @@ async function runDemo(settings: Settings): Promise<number> {
       process.on(signal, () => resolve('interrupted'));
   });
   killLeftovers(layout.folder);
+  if (layout.nodes.some(name => isDemoNode(nodeFolder(layout, name))))
+    process.stdout.write(
+      'Each start creates a new cluster: the changes and the history of the last one are deleted.\n',
+    );
   createFolders(layout);
   writeFileSync(join(sharedFolder(layout), 'web', 'index.html'), WEB_PAGE);
   try {

@@ -1,8 +1,10 @@
 /** The keys of the page, and the field for searches, questions and commands. */
 import { type ReactNode, useEffect, useEffectEvent, useRef } from 'react';
 import type { Overview } from '../core/health/overview.ts';
-import { parseStep } from '../planning/steps.ts';
-import { live } from './data/live.ts';
+import { splitStatements } from '../planning/statements.ts';
+import { isNodeVerb, parseStep, type Step } from '../planning/steps.ts';
+import { draftStore } from './data/draft.ts';
+import { live, notice } from './data/live.ts';
 import { select, selection, useSelection } from './data/selection.ts';
 import type { PageEntry } from './frame.tsx';
 import { selectSubject, startStep } from './overview/actions.tsx';
@@ -96,13 +98,29 @@ export function SearchField({ overview }: PageProps): ReactNode {
   );
 }
 
-function submitSearch({ resources, nodes }: Overview, text: string): void {
+/** A dialog must not ask about a name that does not exist. A resource can be new in the draft. */
+function findUnknownSubject({ resources, nodes }: Overview, { verb, subject }: Step): string | undefined {
+  if (isNodeVerb(verb))
+    return nodes.some(({ name }) => name.toLowerCase() === subject.toLowerCase())
+      ? undefined
+      : `node ${subject}`;
+
+  // The draft checks the other steps itself, and `delete` accepts any object.
+  const isKnown =
+    resources.some(({ id }) => id === subject) || splitStatements(draftStore.get()?.text ?? '').has(subject);
+  return isKnown || (verb !== 'move' && verb !== 'ban') ? undefined : `resource ${subject}`;
+}
+
+function submitSearch(overview: Overview, text: string): void {
+  const { resources, nodes } = overview;
   const step = parseStep(text);
   const words = text.split(/[\s?]+/);
   const byId = resources.find(({ id }) => words.includes(id));
   const byAlias = resources.find(row => listAliases(row).some(alias => words.includes(alias)));
   const resource = (byId ?? byAlias)?.id ?? '';
   const node = nodes.find(({ name }) => words.includes(name))?.name ?? '';
-  if (step !== undefined) startStep(step);
+  const unknown = step && findUnknownSubject(overview, step);
+  if (unknown !== undefined) notice.set(`There is no ${unknown}.`);
+  else if (step !== undefined) startStep(step);
   else select({ resource, node, find: resource || node ? resource : text });
 }

@@ -1,8 +1,20 @@
 import { type FormEvent, type ReactNode, useState } from 'react';
+import { select } from './data/selection.ts';
 import { connect, server } from './data/server.ts';
 
+const WRONG_KEY = 'The key in the address is wrong, or no longer valid.';
+
+/** The server leads to this address after a wrong key. */
+const readRefusal = (): string => (new URLSearchParams(location.search).has('refused') ? WRONG_KEY : '');
+
+function enter(): void {
+  // The new address has only the selection, without the refusal.
+  select({});
+  connect();
+}
+
 /** The login for members of the group haclient. */
-export function LoginPage({ reason = '' }): ReactNode {
+export function LoginPage({ reason = readRefusal() }): ReactNode {
   const [message, setMessage] = useState(reason);
   const [isWaiting, setWaiting] = useState(false);
   const logIn = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
@@ -11,7 +23,7 @@ export function LoginPage({ reason = '' }): ReactNode {
     setWaiting(true);
     await server
       .request('POST login', { body: { user, password } })
-      .then(connect, (error: Error) => setMessage(error.message));
+      .then(enter, (error: Error) => setMessage(error.message));
     setWaiting(false);
   };
   return (

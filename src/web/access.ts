@@ -64,6 +64,7 @@ export const acceptKey =
       formatLogin(attempt, session === undefined ? 'Login refused: wrong key' : 'accepted with a key'),
     );
     url.searchParams.delete('key');
+    if (session === undefined) url.searchParams.set('refused', 'key');
     return context.redirect(`/${url.search}`);
   };
 

@@ -12,12 +12,15 @@ import { formatRole, ROLE_NAMES } from '../core/crm-language/acl-roles.ts';
 import type { User } from '../core/messages/client.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
 
+const describeNetworkError = ({ input }: { readonly input?: unknown }): string =>
+  `${JSON.stringify(input)} is no network; write an address with its prefix length, such as 192.0.2.0/24`;
+
 export const TOKEN = z.strictObject({
-  name: z.string().regex(/^[a-zA-Z0-9_-]{1,40}$/),
+  name: z.string().regex(/^[a-zA-Z0-9_-]{1,40}$/, 'use at most 40 letters, digits, "-" and "_"'),
   role: z.enum(ROLE_NAMES),
   expires: z.iso.datetime(),
   networks: z
-    .array(z.union([z.cidrv4(), z.cidrv6()]))
+    .array(z.union([z.cidrv4(), z.cidrv6()], { error: describeNetworkError }))
     .max(20)
     .default([])
     .describe('Empty: any address'),

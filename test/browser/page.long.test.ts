@@ -257,6 +257,10 @@ async function useKeyboard({ page, demo }: Scene): Promise<void> {
   await page.getByRole('heading', { name: new RegExp(` on ${second}\\?$`) }).waitFor();
   assert.equal(new URL(page.url()).search, `?resource=fence-bus&node=${second}&find=fence-bus`);
   await keyboard.press('Escape');
+  const [, address] = / ip=(\S+)/.exec(await call(demo, 'configuration'));
+  await keyboard.type(`/${address}\n`);
+  await region(page, 'res-Web-IP').waitFor();
+  await keyboard.press('Escape');
   for (const verb of ['unmanage', 'manage']) {
     await keyboard.type(`/${verb} res-Web\n`);
     await tabTo(page, page.getByRole('button', { name: 'Commit, interrupting nothing', disabled: false }));

@@ -1,7 +1,9 @@
 /** Forms for the usual constraints and clones. */
 import { type ReactNode, useState } from 'react';
-import { draftStore } from '../data/draft.ts';
+import { splitStatements } from '../../planning/statements.ts';
+import { draftStore, showEdit } from '../data/draft.ts';
 import { usePlanner } from '../data/queries.ts';
+import { useDraft } from '../draft/draft.tsx';
 import { addObjects } from '../draft/forms/add.tsx';
 import { GroupDialog } from '../draft/forms/group.tsx';
 import { Choice, Field, MenuButton, Pending, Sheet } from '../parts/controls.tsx';
@@ -124,6 +126,7 @@ export const Relations = (): ReactNode => (
 
 function RelationDialog({ keyword, summary, page, fields, format }: Relation): ReactNode {
   const { answer: objects, error } = usePlanner('objects', { text: draftStore.get()?.text });
+  const { answer: draft } = useDraft();
   const [chosen, setChosen] = useState<Readonly<Record<string, string>>>({});
   const choices = Object.entries(fields).map(([label, source]) => {
     if (source === 'name') return { label, value: chosen[label] ?? '' };
@@ -134,12 +137,16 @@ function RelationDialog({ keyword, summary, page, fields, format }: Relation): R
     return { label, options, value: chosen[label] ?? options[0]?.[0] ?? '' };
   });
   const text = `${keyword} ${format(...choices.map(({ value }) => value))}`;
+  // The form makes up the id, so the user cannot choose another one.
+  const [id = ''] = splitStatements(text).keys();
+  const existing = splitStatements(draft?.text ?? '').get(id);
   return (
     <Dialog
       title={`${keyword.replace('rsc_', '')}: ${summary}`}
       manual={page}
-      action="Add to draft"
-      onSubmit={() => addObjects(text)}
+      action={existing === undefined ? 'Add to draft' : 'Replace in draft'}
+      isWaiting={draft === undefined}
+      onSubmit={() => (existing === undefined ? addObjects(text) : showEdit({ update: text }))}
     >
       {choices.map(({ options, ...field }) => {
         const onChange = ({ target }: { readonly target: { readonly value: string } }) =>
@@ -151,6 +158,12 @@ function RelationDialog({ keyword, summary, page, fields, format }: Relation): R
         );
       })}
       {objects === undefined ? <Pending error={error} /> : <pre>{text}</pre>}
+      {existing !== undefined && (
+        <>
+          <p>This replaces:</p>
+          <pre>{existing}</pre>
+        </>
+      )}
     </Dialog>
   );
 }

@@ -40,6 +40,9 @@ export interface RequestOptions {
   readonly version?: string;
 }
 
+/** The connection has failed, so the server may or may not have carried out the request. */
+export class NoAnswerError extends Error {}
+
 export interface Backend {
   readonly query: <Name extends Kind>(kind: Name, argument: Argument<Name>) => Promise<Result<Name>>;
   /** `line` is a method and a path of the HTTP API: `GET history`. Rejects with the message of a refusal. */

@@ -4,7 +4,7 @@ import type { Login } from '../../core/api/inventory.ts';
 import { applyChange } from '../../core/health/change.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { exportDraft } from './draft.ts';
-import { type Backend, type Live, live, publish, type RequestOptions } from './live.ts';
+import { type Backend, type Live, live, NoAnswerError, publish, type RequestOptions } from './live.ts';
 import type { WorkerReply, WorkerRequest } from './worker.ts';
 
 /** The server sends a heartbeat every 5 seconds. */
@@ -14,7 +14,27 @@ const ACTIVITY_INTERVAL_MS = 60_000;
 /** A new offset repeats the questions to the scheduler, so the delays of the network must not change it. */
 const CLOCK_TOLERANCE_MS = 1000;
 
+interface Refusal {
+  readonly code: string;
+  readonly message: string;
+  readonly problems: readonly ChangeProblem[];
+}
+
 const readClusterTime = (): number => Date.now() + live.get().clockOffsetMs;
+
+function reportNoAnswer(cause: unknown): never {
+  throw new NoAnswerError('The server does not answer', { cause });
+}
+
+/** The fields of a form have the names of those in the request, but no positions. */
+function describeRefusal({ code, message, problems }: Refusal): string {
+  const isMalformed = code === 'malformed' && problems.length > 0;
+  const details = problems.map(({ object = '', message }) => {
+    const place = isMalformed ? object.replace(/\.\d+$/, '') : object;
+    return place === '' ? message : `${place}: ${message}`;
+  });
+  return (isMalformed ? details : [message, ...details]).join('. ');
+}
 
 async function request<Reply>(line: string, { query, body, version }: RequestOptions = {}): Promise<Reply> {
   const [method = '', path] = line.split(' ');
@@ -22,18 +42,12 @@ async function request<Reply>(line: string, { query, body, version }: RequestOpt
     method,
     headers: { 'Content-Type': 'application/json', ...(version && { 'If-Match': `"${version}"` }) },
     body: body === undefined ? null : JSON.stringify(body),
-  });
-  const reply = await response.json();
+  }).catch(reportNoAnswer);
+  // A proxy answers with a page of its own.
+  const reply = await response.json().catch(reportNoAnswer);
   if (response.ok) return reply;
   if (response.status === 401) disconnect();
-  throw new Error(
-    [
-      reply.message,
-      ...reply.problems.map(({ object, message }: ChangeProblem) =>
-        object ? `${object}: ${message}` : message,
-      ),
-    ].join('. '),
-  );
+  throw new Error(describeRefusal(reply));
 }
 
 let worker: Worker | undefined;

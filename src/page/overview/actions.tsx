@@ -6,7 +6,7 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { DEFAULT_LIFETIME_MS, formatStep, isTicketVerb, type Step, type Verb } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
-import { backend, live, notice, useLive } from '../data/live.ts';
+import { backend, live, NoAnswerError, notice, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select, useSelection } from '../data/selection.ts';
 import { Command } from '../parts/command.tsx';
@@ -138,6 +138,20 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
   );
 }
 
+/** Without an answer the dialog closes, too: a second press could reset the node again. */
+async function commitDanger(step: Step): Promise<void> {
+  try {
+    const { provisional = '' } = await backend.request<{ provisional?: string }>('POST changes', {
+      body: { steps: [step] },
+    });
+    notice.set(provisional);
+  } catch (error) {
+    if (!(error instanceof NoAnswerError)) throw error;
+    const cause = step.verb === 'fence' ? ` That is expected if it runs on ${step.subject}.` : '';
+    notice.set(`The server of this page has stopped answering.${cause} The history will show the result.`);
+  }
+}
+
 function DangerDialog(step: Step): ReactNode {
   const { verb, subject } = step;
   const { answer: plan, error } = usePlanner('plan', { steps: [step] });
@@ -156,12 +170,7 @@ function DangerDialog(step: Step): ReactNode {
       }
       action={TITLES[verb]}
       confirmation={subject}
-      onSubmit={async () => {
-        const { provisional = '' } = await backend.request<{ provisional?: string }>('POST changes', {
-          body: { steps: [step] },
-        });
-        notice.set(provisional);
-      }}
+      onSubmit={() => commitDanger(step)}
     >
       <p>
         <strong>{danger}</strong>
