@@ -115,14 +115,26 @@ export const describeSyntaxProblem = ({ line, word, message }: SyntaxProblem): C
   message: word === undefined ? message : `"${hideInText(word)}": ${message}`,
 });
 
-function loadText(draft: Draft, text: string, method: 'update' | 'replace'): readonly ChangeProblem[] {
-  if (!text.trimStart().startsWith('<')) return draft.load(text, method).map(describeSyntaxProblem);
+const isXml = (text: string): boolean => text.trimStart().startsWith('<');
+
+/** Translates a text that is XML. */
+export function toCrmSyntax(text: string): string | ChangeProblem {
+  if (!isXml(text)) return text;
   const parsed = parseXml(text);
-  if (!parsed.ok) return [{ message: parsed.message }];
+  if (!parsed.ok) return { message: parsed.message };
   const configuration =
     parsed.root.name === 'configuration' ? parsed.root : child(parsed.root, 'configuration');
-  if (configuration === undefined) return [{ message: 'the XML has no element "configuration"' }];
-  return draft.load(formatSection(configuration), method).map(({ message }) => ({ message }));
+  return configuration === undefined
+    ? { message: 'the XML has no element "configuration"' }
+    : formatSection(configuration);
+}
+
+function loadText(draft: Draft, text: string, method: 'update' | 'replace'): readonly ChangeProblem[] {
+  const statements = toCrmSyntax(text);
+  if (typeof statements !== 'string') return [statements];
+  const problems = draft.load(statements, method);
+  // The lines of a translation are not those of the text.
+  return isXml(text) ? problems.map(({ message }) => ({ message })) : problems.map(describeSyntaxProblem);
 }
 
 /** The write that the CIB manager refuses if the configuration is no longer that of `cib`. Nothing without a difference. */

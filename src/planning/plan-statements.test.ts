@@ -105,3 +105,31 @@ test('the plan of a new promotable clone names the actions that it lacks', () =>
     planner.plan({ update: redis }).uncertainties[0].text,
     'The agents of cache choose its primary after their start, so this plan lacks the promotion and the start of cache-ip',
   ));
+
+const findReason = (change: Change, subject: string): string =>
+  planner.plan(change).effects.find(effect => effect.subject === subject).reason;
+
+test('the stop of a resource without a node names the obstacles', () => {
+  const update = 'location only db rule -inf: #uname ne a';
+  const reason = findReason({ update, steps: [{ verb: 'standby', subject: 'a' }] }, 'db');
+  assert.match(reason, /^a is in standby.*; location constraint only /);
+});
+
+test('the stop of an instance names only the cause on its own node, also in a forecast', () => {
+  const cloned = new Planner({ cib: startWithDc(`${NODES}primitive p Dummy\nclone all p`, now), now });
+  const planned = cloned.plan({ steps: [{ verb: 'standby', subject: 'b' }] });
+  const assumed = cloned.forecast({
+    lostNodes: [],
+    standbyNodes: ['b'],
+    revokedTickets: [],
+    failedResources: [],
+  });
+  for (const { effects } of [planned, assumed])
+    assert.match(effects.find(({ kind }) => kind === 'Stop').reason, /^b is in standby[^;]*$/);
+});
+
+test('the reason of a requested fencing is the request', () =>
+  assert.equal(
+    findReason({ steps: [{ verb: 'fence', subject: 'b' }] }, 'b'),
+    'an administrator requests it',
+  ));

@@ -36,7 +36,9 @@ import {
 import { planStops } from './deletion-stops.ts';
 import type { Departure } from './departures.ts';
 import { describeNode, describeObjects, describeTickets, listOperations, readOptions } from './details.ts';
+import { type Conflict, keepTheirs, mergeTexts } from './draft-merge.ts';
 import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
+import { fillMasks, listMasks } from './import-masks.ts';
 import { describeIntents } from './intents.ts';
 import { findPlaces, type Places } from './places.ts';
 import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
@@ -45,7 +47,10 @@ import type { ProcedureRequest } from './procedures/stage.ts';
 import { describeTargetCluster } from './recipe-cluster.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
+import { readRevisions } from './secret-revisions.ts';
 import { describeService } from './service-facts.ts';
+import type { DraftText } from './statements.ts';
+import { explainStops } from './stop-reasons.ts';
 import { findUnreadyPlaces } from './unready-places.ts';
 
 /** Each method is a kind of question; its argument and its result are plain data. */
@@ -60,6 +65,9 @@ export const answer = <Name extends Kind>(
 ): Result<Name> => (planner[kind] as (argument: Argument<Name>) => Result<Name>).call(planner, argument);
 
 type RecipeCall = Change & { readonly name: string; readonly values: Values };
+
+/** A file, and the text of the draft that gets it, if there is one. */
+type Import = Pick<Change, 'text'> & { readonly file: string };
 
 /** Rules can depend on the time, so a schedule expires. */
 const MAX_AGE_MS = 10_000;
@@ -174,10 +182,32 @@ export class Planner {
     return {
       version: formatConfigurationVersion(cib),
       base: this.text('crm'),
+      secrets: readRevisions(this.#input.cib),
       text: formatDraftText('cib' in edited ? edited.cib : cib, this.#input.cib),
       problems: allProblems,
       warnings,
     };
+  }
+
+  /** A merge needs the parser, which the page has only in its worker. */
+  merge(texts: Parameters<typeof mergeTexts>) {
+    return mergeTexts(...texts);
+  }
+
+  keepTheirs({ conflict, ...draft }: DraftText & { readonly conflict: Conflict }): string {
+    return keepTheirs(draft, conflict);
+  }
+
+  masks({ file, text = this.text('crm') }: Import) {
+    return listMasks({ file, text });
+  }
+
+  fillMasks({
+    file,
+    text = this.text('crm'),
+    values,
+  }: Import & { readonly values: readonly string[] }): string {
+    return fillMasks({ file, text }, values);
   }
 
   /** The statements of a recipe. `text` is the draft that gets them. */
@@ -237,11 +267,11 @@ export class Planner {
 
   /** The cluster after its recovery from assumed events. */
   forecast(assumptions: Assumptions) {
-    const { status, effects } = simulateAssumptions(this.#input, assumptions);
+    const { status, effects, transitions } = simulateAssumptions(this.#input, assumptions);
     const dueAnyway = new Set(listEffects(this.#present).map(({ text }) => text));
     return {
       overview: createOverview(status, [], { isSimulated: true }),
-      effects: effects.filter(({ text }) => !dueAnyway.has(text)),
+      effects: explainStops(effects, transitions).filter(({ text }) => !dueAnyway.has(text)),
       tickets: status.tickets.map(({ id }) => id),
     };
   }

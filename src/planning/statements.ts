@@ -1,25 +1,44 @@
-/** A configuration in crm syntax as a list of statements, for differences and merges without parsing. */
-import { applyPatch, structuredPatch } from 'diff';
+/** A configuration in crm syntax as a list of statements, for differences without parsing. */
 
 /** An object in crm syntax. The text before a new object and after a deleted one is empty. */
 export interface Difference {
   readonly id: string;
   readonly before: string;
   readonly after: string;
-  /** In a plan: the names of the hidden values that change, if there are any. */
+  /** In a plan and in the changes since a draft began: the names of the hidden values that change, if there are any. */
   readonly changedSecrets?: readonly string[] | undefined;
 }
 
 /** Comments, then a line with its continuations. */
 const STATEMENT = /(?:^[ \t]*#.*\n)*^[ \t]*([^#\s](?:(?=.*\\(?:[ \t]*$|[ \t]+#)|[ \t]*#(?!\w)).*\n)*.*)\n?/gm;
 
+interface PlacedStatement {
+  readonly id: string;
+  readonly whole: string;
+  /** Without the comments before it. */
+  readonly body: string;
+  /** The first line of `body`, from 1. */
+  readonly line: number;
+}
+
+const countLineEnds = (text: string): number => text.split('\n').length - 1;
+
+export function listStatements(text: string): readonly PlacedStatement[] {
+  const source = text.replaceAll('\r\n', '\n');
+  let [line, counted] = [1, 0];
+  return [...source.matchAll(STATEMENT)].map(({ 0: whole, 1: body = '', index }) => {
+    const start = index + whole.lastIndexOf(body);
+    line += countLineEnds(source.slice(counted, start));
+    counted = start;
+    return { id: readId(body), whole, body, line };
+  });
+}
+
 /** The statements by the id of their object. Statements with the same id are joined. */
 export function splitStatements(text: string): ReadonlyMap<string, string> {
   const statements = new Map<string, string>();
-  for (const [whole, body = ''] of text.replaceAll('\r\n', '\n').matchAll(STATEMENT)) {
-    const id = readId(body);
+  for (const { id, whole } of listStatements(text))
     statements.set(id, `${statements.get(id) ?? ''}${whole.trimEnd()}\n`);
-  }
   return statements;
 }
 
@@ -48,29 +67,4 @@ export interface DraftText {
   /** The configuration that was edited. */
   readonly base: string;
   readonly text: string;
-}
-
-export interface MergedText {
-  readonly text: string;
-  /** Both sides have changed the same lines. `before` is the present statement; `after`, that of the draft, is in the text. */
-  readonly conflicts: readonly Difference[];
-}
-
-/** Applies the changes of a draft to a newer configuration. */
-export function mergeTexts(draft: DraftText, present: string): MergedText {
-  const statements = splitStatements(present);
-  const conflicts: Difference[] = [];
-  const merged = compareTexts(draft).map(difference => {
-    const before = statements.get(difference.id) ?? '';
-    const after = mergeStatement(difference, before);
-    if (after === undefined) conflicts.push({ ...difference, before });
-    return { ...difference, after: after ?? difference.after };
-  });
-  return { text: applyDifferences(present, merged), conflicts };
-}
-
-function mergeStatement({ id, before, after }: Difference, present: string): string | undefined {
-  if (present === before || present === after) return after;
-  if ([before, after, present].includes('')) return undefined;
-  return applyPatch(present, structuredPatch(id, id, before, after, '', '', { context: 1 })) || undefined;
 }

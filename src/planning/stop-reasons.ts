@@ -33,6 +33,10 @@ export function explainStops(
 
 const MAX_CAUSES = 3;
 
+/** The fencing has an effect of its own, with the reason. */
+const formatCause = (cause: Reason): string =>
+  cause.kind === 'node-unclean' ? `${cause.node} must be fenced` : formatReason(cause);
+
 function describeStop(cluster: Schedule['cluster'], resource: Resource): string {
   const reasons = explainStopped(startInquiry(cluster), resource);
   const general = reasons.find(holdsOnAllNodes);
@@ -45,7 +49,7 @@ function describeStop(cluster: Schedule['cluster'], resource: Resource): string 
   const isInstance = getTopResource(resource).kind === 'clone';
   const causes = isInstance && here.length > 0 ? here : [...here, ...reasons];
   return abridgeCauses(
-    causes.map(cause => ({ ...cause, text: formatReason(cause) })),
+    causes.map(cause => ({ ...cause, text: formatCause(cause) })),
     MAX_CAUSES,
   ).join('; ');
 }

@@ -23,6 +23,7 @@ import { History } from './history.ts';
 import { checkPasswordAt } from './login.ts';
 import { printError } from './output.ts';
 import { Peers } from './peers.ts';
+import { createReviser } from './secret-revisions.ts';
 import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
@@ -92,6 +93,7 @@ function createServices({ services, paths }: ServerOptions, secret: Buffer): Ser
     ...services,
     sessions,
     key: oldKey || randomBytes(24).toString('base64url'),
+    reviseSecrets: createReviser(secret),
     peers: new Peers(services.cluster, sessions, secret),
     history: new History(services.cluster, join(paths.webFolder, 'history')),
     checkPassword: checkPasswordAt(paths.loginSocket),

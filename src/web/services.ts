@@ -55,6 +55,8 @@ export interface Services {
   readonly cluster: Cluster;
   readonly history: History;
   readonly sessions: Sessions;
+  /** Returns the revisions of the secrets in a configuration. */
+  readonly reviseSecrets: (configuration: XmlElement) => XmlElement;
   readonly peers: Peers;
   readonly agents: Agents;
   readonly files: NodeFiles;

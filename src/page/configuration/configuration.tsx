@@ -4,9 +4,9 @@ import type { DragEvent, ReactNode } from 'react';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import { type Draft, draftStore } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
-import { usePlanner, useSettled } from '../data/queries.ts';
+import { usePlanner } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
-import { useDraft } from '../draft/draft.tsx';
+import { useDraft, usePlan } from '../draft/draft.tsx';
 import { formatProblem } from '../draft/forecast.tsx';
 import { AddResource } from '../draft/forms/add.tsx';
 import { Settings } from '../draft/forms/settings.tsx';
@@ -91,20 +91,33 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
   );
 }
 
-function Text({ draft }: { readonly draft: Draft }): ReactNode {
-  const { text, base } = useSettled(draft);
-  const problems = usePlanner('plan', text === base ? undefined : { text, isQuick: true }).answer?.problems;
-  if (!useAbility('configure')) return <Editor text={draft.text} />;
+const Text = ({ draft }: { readonly draft: Draft }): ReactNode =>
+  useAbility('configure') ? <EditedText draft={draft} /> : <Editor text={draft.text} />;
+
+const MAX_FINDINGS = 5;
+
+function EditedText({ draft }: { readonly draft: Draft }): ReactNode {
+  const { plan } = usePlan(draft);
+  const findings = [
+    ...(plan?.problems ?? []).map(problem => ({ name: 'failed' as const, text: formatProblem(problem) })),
+    ...(plan?.warnings ?? []).map(problem => ({ name: 'attention' as const, text: formatProblem(problem) })),
+  ];
   return (
     <>
-      <Editor text={draft.text} problems={problems} onChange={text => draftStore.set({ ...draft, text })} />
+      <Editor text={draft.text} findings={plan} onChange={text => draftStore.set({ ...draft, text })} />
+      {findings.length > 0 && (
+        <ul className="lines" aria-label="Errors and warnings">
+          {findings.slice(0, MAX_FINDINGS).map(({ name, text }) => (
+            <li key={text}>
+              <State name={name}>{text}</State>
+            </li>
+          ))}
+          {findings.length > MAX_FINDINGS && <li>And {findings.length - MAX_FINDINGS} more.</li>}
+        </ul>
+      )}
       {draft.text !== draft.base && (
         <footer>
-          {problems?.[0] === undefined ? (
-            'The text includes the draft, which is not committed yet.'
-          ) : (
-            <State name="failed">{formatProblem(problems[0])}</State>
-          )}
+          The text includes the draft, which is not committed yet.
           <Link className="button main" to={{ page: 'draft' }}>
             Show the plan
           </Link>

@@ -12,6 +12,7 @@ import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useRef, use
 import type { Agent } from '../../core/api/inventory.ts';
 import { beginsComment } from '../../core/crm-language/parse/continued-lines.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
+import type { Plan } from '../../planning/plan.ts';
 import { splitStatements } from '../../planning/statements.ts';
 import { backend } from '../data/live.ts';
 import { CLAUSES, KEYWORDS, listCandidates } from '../draft/forms/completion.ts';
@@ -76,24 +77,28 @@ function showText(view: EditorView, text: string): void {
   view.dispatch({ changes, annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)] });
 }
 
-function showProblems(view: EditorView, problems: readonly ChangeProblem[]): void {
+type Findings = Pick<Plan, 'problems' | 'warnings'>;
+
+function showFindings(view: EditorView, findings: Findings | undefined): void {
   const { doc } = view.state;
-  const diagnostics = problems.flatMap(({ line, message }) =>
-    line === undefined || line > doc.lines
-      ? []
-      : { from: doc.line(line).from, to: doc.line(line).to, severity: 'error' as const, message },
-  );
+  const mark = (severity: 'error' | 'warning', problems: readonly ChangeProblem[] = []) =>
+    problems.flatMap(({ line, message }) =>
+      line === undefined || line > doc.lines
+        ? []
+        : { from: doc.line(line).from, to: doc.line(line).to, severity, message },
+    );
+  const diagnostics = [...mark('error', findings?.problems), ...mark('warning', findings?.warnings)];
   view.dispatch(setDiagnostics(view.state, diagnostics));
 }
 
 interface EditorProps {
   readonly text: string;
-  readonly problems?: readonly ChangeProblem[] | undefined;
+  readonly findings?: Findings | undefined;
   /** Without it, the text is read-only. */
   readonly onChange?: (text: string) => void;
 }
 
-export function Editor({ text, problems, onChange }: EditorProps): ReactNode {
+export function Editor({ text, findings, onChange }: EditorProps): ReactNode {
   const parent = useRef<HTMLDivElement>(null);
   const [view, setView] = useState<EditorView>();
   const handleUpdate = useEffectEvent(({ docChanged, transactions, state }: ViewUpdate) => {
@@ -118,6 +123,6 @@ export function Editor({ text, problems, onChange }: EditorProps): ReactNode {
     return () => created.destroy();
   }, []);
   useLayoutEffect(() => view && showText(view, text), [view, text]);
-  useEffect(() => view && showProblems(view, problems ?? []), [view, problems]);
+  useEffect(() => view && showFindings(view, findings), [view, findings]);
   return <div ref={parent} className="editor" />;
 }

@@ -1,13 +1,15 @@
 /** The draft: the one document that buttons, forms, remedies and the editor change. It survives a reload of the page. */
+import type { ChangeProblem } from '../../planning/change.ts';
+import type { Conflict } from '../../planning/draft-merge.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Plan } from '../../planning/plan.ts';
 import type { Argument } from '../../planning/planner.ts';
+import { compareRevisions, type SecretRevision } from '../../planning/secret-revisions.ts';
 import {
   applyDifferences,
   compareTexts,
   type Difference,
   type DraftText,
-  mergeTexts,
 } from '../../planning/statements.ts';
 import { formatStep, isRequest, type Step } from '../../planning/steps.ts';
 import { backend, showFailure } from './live.ts';
@@ -17,13 +19,17 @@ import { Store } from './store.ts';
 export interface Draft extends DraftText {
   /** The version of `base`. */
   readonly version: string;
+  /** The revisions of the passwords that `base` hides. */
+  readonly secrets?: readonly SecretRevision[] | undefined;
   /** Requests to the daemons. All other steps are part of the text. */
   readonly steps: readonly Step[];
   /** Changes of other users since the draft began. The text contains them. */
   readonly meanwhile: readonly Difference[];
-  readonly conflicts: readonly Difference[];
+  readonly conflicts: readonly Conflict[];
   /** Changes that return to the draft after the commit of the others. */
   readonly postponed: readonly Difference[];
+  /** `secrets` at the time of the first of these. */
+  readonly postponedSecrets?: Draft['secrets'];
   /** Not shown in the text: the steps that have changed it, and the warnings of an undo. Absent in a draft of 0.3.0. */
   readonly origin?: { readonly steps: readonly Step[]; readonly warnings: readonly string[] };
 }
@@ -52,9 +58,12 @@ export function restoreDraft(): void {
   draftStore.set(draft && { ...draft, version: 'unknown' });
 }
 
-export const createDraft = ({ base, version }: Pick<Draft, 'base' | 'version'>): Draft => ({
+type Basis = Pick<Draft, 'base' | 'version' | 'secrets'>;
+
+export const createDraft = ({ base, version, secrets }: Basis): Draft => ({
   base,
   version,
+  secrets,
   text: base,
   steps: [],
   meanwhile: [],
@@ -62,26 +71,50 @@ export const createDraft = ({ base, version }: Pick<Draft, 'base' | 'version'>):
   postponed: [],
 });
 
-function rebase(draft: Draft, { base, version }: Pick<Draft, 'base' | 'version'>): Draft {
-  if (base === draft.base) return version === draft.version ? draft : { ...draft, version };
-  const { text, conflicts } = mergeTexts(draft, base);
-  const join = (...lists: readonly (readonly Difference[])[]) => [
-    ...new Map(lists.flat().map(part => [part.id, part])).values(),
-  ];
+/** Of two conflicts in one object, the first has the version from which both sides began. */
+const joinConflicts = (conflicts: readonly Conflict[]): readonly Conflict[] =>
+  [...Map.groupBy(conflicts, ({ id }) => id)].map(([id, same]) => ({
+    id,
+    before: same[0]?.before ?? '',
+    places: [...new Set(same.flatMap(({ places }) => places))],
+    secrets: same.every(({ secrets }) => secrets) ? same.flatMap(({ secrets = [] }) => secrets) : undefined,
+  }));
+
+/** The commits of others, also those that have changed only a password. */
+function listCommitted(draft: Draft, { base, secrets = [] }: Basis): readonly Difference[] {
+  const parts = new Map(draft.meanwhile.map(part => [part.id, part]));
+  for (const part of compareTexts({ base: draft.base, text: base }))
+    parts.set(part.id, { ...parts.get(part.id), ...part });
+
+  for (const { object: id, name } of compareRevisions(draft.secrets ?? [], secrets)) {
+    const part = parts.get(id) ?? { id, before: '', after: '' };
+    parts.set(id, { ...part, changedSecrets: [...new Set([...(part.changedSecrets ?? []), name])] });
+  }
+  return [...parts.values()];
+}
+
+async function rebase(draft: Draft, present: Basis): Promise<Draft> {
+  const { base, version, secrets } = present;
+  if (version === draft.version && base === draft.base) return draft;
+
+  const { text, conflicts } = await backend.query('merge', [draft, { text: base, secrets }]);
   return {
     ...draft,
-    base,
-    version,
-    text,
-    conflicts: join(draft.conflicts, conflicts),
-    meanwhile: join(draft.meanwhile, compareTexts({ base: draft.base, text: base })),
+    ...{ base, version, secrets },
+    // The merge drops blank lines, and the user may just be typing.
+    text: base === draft.base && conflicts.length === 0 ? draft.text : text,
+    conflicts: joinConflicts([...draft.conflicts, ...conflicts]),
+    meanwhile: listCommitted(draft, present),
   };
 }
 
 /** The draft, or a new one, based on the present configuration. */
 async function readDraft(): Promise<Draft> {
   const present = await backend.query('edit', {});
-  return rebase(draftStore.get() ?? createDraft(present), present);
+  const stored = draftStore.get();
+  const draft = await rebase(stored ?? createDraft(present), present);
+  // The editor writes to the store at once, also while the worker merges.
+  return draftStore.get() === stored ? draft : readDraft();
 }
 
 let queue: Promise<unknown> = Promise.resolve();
@@ -101,6 +134,21 @@ export const followCluster = (): Promise<void> =>
 
 export const editDraft = (change: Argument<'edit'>): Promise<void> => enqueue(() => applyEdit(change));
 
+/** The change is applied to the draft, which can have an error of its own. Its lines are not those of a file or a form. */
+async function describeRefusal(
+  draft: Draft,
+  change: Argument<'edit'>,
+  problem: ChangeProblem,
+): Promise<string> {
+  const { problems } = await backend.query('edit', { text: draft.text });
+  const [own] = change.text === undefined ? problems : [];
+  if (own === undefined)
+    return `${problem.line === undefined ? 'Not possible' : `Line ${problem.line}`}: ${problem.message}`;
+
+  const place = own.line === undefined ? '' : ` in line ${own.line}`;
+  return `Your draft has an error${place}: ${own.message}. Correct or discard the draft first.`;
+}
+
 async function applyEdit(change: Argument<'edit'>): Promise<void> {
   const draft = await readDraft();
   const {
@@ -110,10 +158,8 @@ async function applyEdit(change: Argument<'edit'>): Promise<void> {
     warnings,
   } = await backend.query('edit', { text: draft.text, ...change });
   if (version !== draft.version) return applyEdit(change);
-  if (problem !== undefined)
-    throw new Error(
-      `${problem.line === undefined ? 'Not possible' : `Line ${problem.line}`}: ${problem.message}`,
-    );
+  if (problem !== undefined) throw new Error(await describeRefusal(draft, change, problem));
+
   const steps = new Map(
     [...draft.steps, ...(change.steps ?? []).filter(isRequest)].map(step => [formatStep(step), step]),
   );
@@ -131,22 +177,39 @@ export const showEdit = (change: Argument<'edit'>): Promise<void> =>
 
 export const propose = (change: Argument<'edit'>): void => showFailure(showEdit(change));
 
-/** Adds changes that were made to another version. */
-async function addDifferences(differences: readonly Difference[]): Promise<void> {
+/** Adds changes that were made to another version, which had these `secrets`. */
+async function addDifferences(differences: readonly Difference[], secrets: Draft['secrets']): Promise<void> {
   const draft = await readDraft();
-  const base = applyDifferences('', reverse(differences));
-  const { text, conflicts } = mergeTexts({ base, text: applyDifferences('', differences) }, draft.text);
-  draftStore.set({ ...draft, text, conflicts: [...draft.conflicts, ...conflicts] });
+  const earlier = {
+    base: applyDifferences('', reverse(differences)),
+    text: applyDifferences('', differences),
+  };
+  const { text, conflicts } = await backend.query('merge', [{ ...earlier, secrets }, draft]);
+  draftStore.set({ ...draft, text, conflicts: joinConflicts([...draft.conflicts, ...conflicts]) });
 }
 
 export const reverse = (differences: readonly Difference[]): readonly Difference[] =>
   differences.map(({ id, before, after }) => ({ id, before: after, after: before }));
 
-export const proposeDifferences = (differences: readonly Difference[]): void =>
-  showFailure(enqueue(() => addDifferences(differences)).then(() => select({ page: 'draft' })));
+export function includePostponed(draft: Draft): void {
+  draftStore.set({ ...draft, postponed: [], postponedSecrets: undefined });
+  showFailure(enqueue(() => addDifferences(draft.postponed, draft.postponedSecrets)));
+}
+
+/** Ends a conflict. The values of the object that only one side has changed stay in both cases. */
+export const decideConflict = (id: string, winner: 'mine' | 'theirs'): Promise<void> =>
+  enqueue(async () => {
+    const draft = await readDraft();
+    const conflict = draft.conflicts.find(other => other.id === id);
+    const text =
+      conflict !== undefined && winner === 'theirs'
+        ? await backend.query('keepTheirs', { base: draft.base, text: draft.text, conflict })
+        : draft.text;
+    draftStore.set({ ...draft, text, conflicts: draft.conflicts.filter(other => other !== conflict) });
+  });
 
 export const commitDraft = (
-  { text, steps, version, postponed }: Draft,
+  { text, steps, version, postponed, postponedSecrets }: Draft,
   plan: Plan,
   { reason = '', isForced = false } = {},
 ): Promise<void> =>
@@ -159,5 +222,5 @@ export const commitDraft = (
     });
     commitStore.set({ plan, lastEvent: events.at(-1)?.id ?? 0, provisional });
     draftStore.set(null);
-    if (postponed.length > 0) await addDifferences(postponed);
+    if (postponed.length > 0) await addDifferences(postponed, postponedSecrets);
   });

@@ -24,7 +24,7 @@ let queue = Promise.resolve();
 
 /** While the server does not answer, the last copy stays in use. */
 async function update(version: string): Promise<void> {
-  const url = `/api/v1/cib?since=${loaded.id}`;
+  const url = `/api/v1/cib?revisions&since=${loaded.id}`;
   loaded = { version: '', id: '' };
   const response = await fetch(url, { signal: AbortSignal.timeout(LOAD_TIMEOUT_MS) }).catch(() => undefined);
   if (!response?.ok) return;

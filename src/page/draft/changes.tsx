@@ -2,10 +2,12 @@
 
 import { type ReactNode, useState } from 'react';
 import { lookUp } from '../../core/base/table.ts';
+import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { applyDifferences, type Difference } from '../../planning/statements.ts';
 import { formatStep } from '../../planning/steps.ts';
-import { type Draft, draftStore, proposeDifferences, reverse } from '../data/draft.ts';
+import { type Draft, decideConflict, draftStore, includePostponed, reverse } from '../data/draft.ts';
+import { showFailure } from '../data/live.ts';
 import { usePlanner, useSeries } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
 import { Button, Empty, Sheet, State, Tabs } from '../parts/controls.tsx';
@@ -39,11 +41,7 @@ export function Changes(props: ChangesProps): ReactNode {
     >
       {view === '' && <Differences {...props} />}
       {view === 'text' && (
-        <Editor
-          text={draft.text}
-          problems={plan?.problems}
-          onChange={text => draftStore.set({ ...draft, text })}
-        />
+        <Editor text={draft.text} findings={plan} onChange={text => draftStore.set({ ...draft, text })} />
       )}
       {view === 'form' && <ResourceForm text={draft.text} />}
       {draft.postponed.length > 0 && <Postponed draft={draft} />}
@@ -55,6 +53,12 @@ const without = (draft: Draft, differences: readonly Difference[]): Draft => ({
   ...draft,
   text: applyDifferences(draft.text, reverse(differences)),
   conflicts: draft.conflicts.filter(conflict => !differences.some(({ id }) => id === conflict.id)),
+});
+
+const postpone = (draft: Draft, differences: readonly Difference[]): Draft => ({
+  ...without(draft, differences),
+  postponed: [...draft.postponed, ...differences],
+  postponedSecrets: draft.postponedSecrets ?? draft.secrets,
 });
 
 function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
@@ -71,7 +75,9 @@ function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
   const costly = differences.filter(
     (_, i) => costs[i] === undefined || costs[i].problems.length + costs[i].interruptions.length > 0,
   );
+  // A postponed change would lose its conflict.
   const canSplit =
+    draft.conflicts.length === 0 &&
     costs.length === differences.length &&
     costly.length < differences.length &&
     costs.some(cost => cost.interruptions.length > 0);
@@ -104,13 +110,7 @@ function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
       {canSplit && (
         <footer>
           Without an interruption: {differences.length - costly.length} of the {differences.length} changes.
-          <Button
-            onClick={() =>
-              draftStore.set({ ...without(draft, costly), postponed: [...draft.postponed, ...costly] })
-            }
-          >
-            Commit these first…
-          </Button>
+          <Button onClick={() => draftStore.set(postpone(draft, costly))}>Commit these first…</Button>
         </footer>
       )}
     </>
@@ -146,14 +146,10 @@ function Cost({ problems, interruptions, effects }: Plan): ReactNode {
 }
 
 function Postponed({ draft }: { readonly draft: Draft }): ReactNode {
-  const restore = (): void => {
-    draftStore.set({ ...draft, postponed: [] });
-    proposeDifferences(draft.postponed);
-  };
   return (
     <footer>
       Kept for the next draft: {count(draft.postponed.length, 'change')}.
-      <Button onClick={restore}>Include again</Button>
+      <Button onClick={() => includePostponed(draft)}>Include again</Button>
     </footer>
   );
 }
@@ -164,21 +160,21 @@ export function Meanwhile({ draft }: { readonly draft: Draft }): ReactNode {
   if (meanwhile.length + conflicts.length === 0) return null;
   return (
     <Sheet title="Committed meanwhile" hint="the draft is now on top of this">
-      {meanwhile.map(part => (
-        <DifferenceView key={part.id} {...part} />
-      ))}
-      {conflicts.map(conflict => (
-        <footer key={conflict.id}>
-          <State name="failed">The draft changes the same lines of {conflict.id}.</State>
+      {meanwhile.map(part => part.before !== part.after && <DifferenceView key={part.id} {...part} />)}
+      {meanwhile.map(
+        ({ id, changedSecrets }) =>
+          changedSecrets && (
+            <footer key={id}>
+              The hidden value of {formatNames(changedSecrets)} in {id} has changed.
+            </footer>
+          ),
+      )}
+      {conflicts.map(({ id, places = [id] }) => (
+        <footer key={id}>
+          <State name="failed">The draft changes {formatNames(places)}, too.</State>
           <span className="actions">
-            <Button onClick={() => draftStore.set(without(draft, [conflict]))}>Keep theirs</Button>
-            <Button
-              onClick={() =>
-                draftStore.set({ ...draft, conflicts: conflicts.filter(other => other !== conflict) })
-              }
-            >
-              Replace by mine
-            </Button>
+            <Button onClick={() => showFailure(decideConflict(id, 'theirs'))}>Keep theirs</Button>
+            <Button onClick={() => showFailure(decideConflict(id, 'mine'))}>Replace by mine</Button>
           </span>
         </footer>
       ))}

@@ -3,6 +3,7 @@
 import { type ReactNode, useMemo, useState } from 'react';
 import type { Change } from '../../planning/change.ts';
 import type { Plan } from '../../planning/plan.ts';
+import { addLines } from '../../planning/problem-lines.ts';
 import { compareTexts } from '../../planning/statements.ts';
 import { commitStore, createDraft, type Draft, draftStore } from '../data/draft.ts';
 import { type Reply, usePlanner, useRequest, useSeries, useSettled } from '../data/queries.ts';
@@ -26,6 +27,12 @@ export function useDraft(): Reply<Draft> {
 
 export const isChanged = ({ text, base, steps }: Draft): boolean => text !== base || steps.length > 0;
 
+const locateFindings = (plan: Plan, text: string): Plan => ({
+  ...plan,
+  problems: addLines(text, plan.problems),
+  warnings: addLines(text, plan.warnings),
+});
+
 /**
  * The worker's plan is there first, also without a cluster. The server's plan replaces it, because only the server has the
  * passwords, the schema and the past durations. Only that plan can be committed.
@@ -42,7 +49,8 @@ export function usePlan(draft: Draft) {
     `${local.answer?.token} ${attempt}`,
     options,
   );
-  const plan = isChanged(draft) ? (checked.answer?.plan ?? local.answer) : undefined;
+  const answer = isChanged(draft) ? (checked.answer?.plan ?? local.answer) : undefined;
+  const plan = useMemo(() => answer && locateFindings(answer, settled.text), [answer, settled.text]);
   return {
     change,
     plan,

@@ -1,5 +1,6 @@
 /** Takes one change of an element back, and keeps the later ones. The elements come from crm syntax, so most have no id. */
 import { canonicalizeElement } from '../../core/crm-language/format/canonicalize.ts';
+import { hideRecipient } from '../../core/model/secrets.ts';
 import {
   attribute,
   attributePairs,
@@ -18,8 +19,11 @@ export interface Versions<Value = XmlElement> {
 
 /** An empty one of these is the same as none. */
 const COLLECTION = /_attributes$|_defaults$|^(?:cluster_property_set|utilization|operations|node)$/;
+/** Stands for the siblings that only their positions tell apart, if their number has changed. */
+const TWINS = 'twins';
 /** Half of a change of these would have a meaning that nobody has intended. */
-const INDIVISIBLE = /^(?:rule|nvpair|rsc_(?:location|colocation|order|ticket)|fencing-topology)$/;
+const INDIVISIBLE =
+  /^(?:rule|nvpair|recipient|twins|rsc_(?:location|colocation|order|ticket)|fencing-topology)$/;
 
 export const isSameElement = (left: XmlElement | undefined, right: XmlElement | undefined): boolean =>
   (left && canonicalizeElement(left)) === (right && canonicalizeElement(right));
@@ -65,12 +69,33 @@ function revertAttributes(versions: WholeVersions, place: string, conflicts: str
   return values;
 }
 
-/** The children by a key that stays the same when a value changes. */
-function indexChildren({ children }: XmlElement): ReadonlyMap<string, XmlElement> {
+/** A key that stays the same when a value changes. */
+function getKey(part: XmlElement): string {
+  const recipient = part.name === 'recipient' ? hideRecipient(attribute(part, 'value') ?? '') : undefined;
+  const name = attribute(part, 'name') ?? idOf(part) ?? attribute(part, 'id-ref') ?? recipient;
+  return JSON.stringify([part.name, name, attribute(part, 'role')]);
+}
+
+/** After the deletion of the first of two monitors, the second has its position, and must not get its changes. */
+function listShiftedKeys({ before, after, present }: WholeVersions): ReadonlySet<string> {
+  const groups = [before, after, present].map(({ children }) => Map.groupBy(children, getKey));
+  const isShifted = ([key, { length }]: [string, XmlElement[]]): boolean =>
+    length > 1 && groups.some(group => group.get(key)?.length !== length);
+  return new Set(groups.flatMap(group => [...group].filter(isShifted).map(([key]) => key)));
+}
+
+function indexChildren(
+  { children }: XmlElement,
+  shifted: ReadonlySet<string>,
+): ReadonlyMap<string, XmlElement> {
   const index = new Map<string, XmlElement>();
   for (const part of children) {
-    const name = attribute(part, 'name') ?? idOf(part) ?? attribute(part, 'id-ref');
-    let key = JSON.stringify([part.name, name, attribute(part, 'role')]);
+    let key = getKey(part);
+    if (shifted.has(key)) {
+      const twins = [...(index.get(key)?.children ?? []), part];
+      index.set(key, element(TWINS, { name: attribute(part, 'name') }, twins));
+      continue;
+    }
     while (index.has(key)) key += '+';
     index.set(key, part);
   }
@@ -78,9 +103,10 @@ function indexChildren({ children }: XmlElement): ReadonlyMap<string, XmlElement
 }
 
 function revertChildren(versions: WholeVersions, place: string, conflicts: string[]): readonly XmlElement[] {
-  const before = indexChildren(versions.before);
-  const after = indexChildren(versions.after);
-  const present = indexChildren(versions.present);
+  const shifted = listShiftedKeys(versions);
+  const before = indexChildren(versions.before, shifted);
+  const after = indexChildren(versions.after, shifted);
+  const present = indexChildren(versions.present, shifted);
   const listCommon = (index: typeof before) =>
     [...index.keys()].filter(key => before.has(key) && after.has(key) && present.has(key));
   const [oldOrder, newOrder, order] = [listCommon(before), listCommon(after), listCommon(present)];
@@ -94,6 +120,7 @@ function revertChildren(versions: WholeVersions, place: string, conflicts: strin
   return keys.flatMap(key => {
     const parts = { before: before.get(key), after: after.get(key), present: present.get(key) };
     const name = attribute(parts.before ?? parts.present ?? element(''), 'name');
-    return revertElement(parts, name === undefined ? place : `${name} of ${place}`, conflicts) ?? [];
+    const reverted = revertElement(parts, name === undefined ? place : `${name} of ${place}`, conflicts);
+    return reverted?.name === TWINS ? reverted.children : (reverted ?? []);
   });
 }

@@ -8,8 +8,9 @@ import type { Question } from '../../core/scheduler/explain/explain.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { formatText, getConfiguration } from '../../planning/change.ts';
+import { withRevisions } from '../../planning/secret-revisions.ts';
 import { hideSecrets } from '../../planning/secrets.ts';
-import { type Caller, hideFrom, readPlanningCib, readState } from '../access.ts';
+import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { createEventHandler } from '../events.ts';
 import { defineRoute, type Route } from './route.ts';
@@ -132,14 +133,24 @@ export function createStatusRoutes(): readonly Route[] {
       'The CIB, with asterisks for passwords; with "since", a patchset if the server still has that copy',
     parameters: z.strictObject({
       since: z.string().optional().describe('The header Cib-Copy of the last reply'),
+      revisions: z
+        .enum(['', 'true'])
+        .optional()
+        .describe(
+          'Adds a word for each password that changes with it, for a user who may configure resources',
+        ),
     }),
     reply: 'application/xml',
-    handle: (caller, { since = '' }) => {
-      const [id, cib, previous] = [
-        randomUUID(),
-        hideFrom(caller, readState(caller).cib),
-        sentCibs.get(since),
-      ];
+    handle: (caller, { since = '', revisions }) => {
+      const whole = readState(caller).cib;
+      const hidden = hideFrom(caller, whole);
+      // Any other user who may set a password could compare guesses with the old one.
+      const hasRevisions = revisions !== undefined && mayUseSecrets(caller);
+      const cib = hasRevisions
+        ? withRevisions(hidden, caller.reviseSecrets(getConfiguration(whole)))
+        : hidden;
+
+      const [id, previous] = [randomUUID(), sentCibs.get(since)];
       sentCibs.set(id, cib).delete(since);
       for (const oldest of [...sentCibs.keys()].slice(0, -MAX_SENT_CIBS)) sentCibs.delete(oldest);
       const document = previous === undefined ? cib : (createPatchset(previous, cib) ?? element('diff'));

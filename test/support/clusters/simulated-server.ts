@@ -21,6 +21,7 @@ import { openEndedSessions } from '../../../src/web/ended-sessions.ts';
 import { History } from '../../../src/web/history.ts';
 import { readLogFiles } from '../../../src/web/log-files.ts';
 import { Peers } from '../../../src/web/peers.ts';
+import { createReviser } from '../../../src/web/secret-revisions.ts';
 import type { Agents, Services } from '../../../src/web/services.ts';
 import { Sessions } from '../../../src/web/sessions.ts';
 
@@ -124,6 +125,7 @@ function createServices(cluster: Cluster, folder: string): Services {
   return {
     cluster,
     sessions,
+    reviseSecrets: createReviser(SECRET),
     peers: new Peers(cluster, sessions, SECRET),
     history: new History(cluster, folder),
     agents: AGENTS,

@@ -86,6 +86,7 @@ const describeRule = (rule: XmlElement): unknown => [
 ];
 
 export interface UnrestoredValue {
+  readonly element: XmlElement;
   readonly name: string;
   /** `ambiguous`: the old element has several values with that name, and none at the same place. */
   readonly problem: 'missing' | 'ambiguous';
@@ -110,7 +111,7 @@ export function restoreHiddenValues(
     const restored = oldValue === undefined || isWholeUrl ? oldValue : insertSecrets(value, oldValue);
     const name = attribute(part, 'name') ?? part.name;
     if (restored === undefined)
-      unrestored.push({ name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
+      unrestored.push({ element: part, name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
     return mapChildren(withAttribute(part, 'value', restored ?? value), restore);
   };
   return { element: restore(element), unrestored };
@@ -181,21 +182,25 @@ function insertSecrets(value: string, oldValue: string): string | undefined {
   });
 }
 
+function readSecrets({ element }: PlacedValue): readonly string[] {
+  const value = getValue(element);
+  if (element.name === 'recipient') return hideRecipient(value) === value ? [] : [value];
+  return isSecret(attribute(element, 'name') ?? '') ? [value] : listSecrets(value);
+}
+
+/** For each name in an element that has secrets, one text with all of them. */
+export function indexSecrets(parent: XmlElement): ReadonlyMap<string, string> {
+  const byName = Map.groupBy(
+    listValues(parent).filter(value => readSecrets(value).length > 0),
+    ({ element }) => attribute(element, 'name') ?? element.name,
+  );
+  return new Map([...byName].map(([name, values]) => [name, JSON.stringify(values.map(readSecrets))]));
+}
+
 /** The names of the secrets that both versions of an element have, with different values. */
 export function listChangedSecrets(before: XmlElement, after: XmlElement): readonly string[] {
-  const readSecrets = ({ element }: PlacedValue): readonly string[] => {
-    const value = attribute(element, 'value') ?? '';
-    if (element.name === 'recipient') return hideRecipient(value) === value ? [] : [value];
-    return isSecret(attribute(element, 'name') ?? '') ? [value] : listSecrets(value);
-  };
-  const indexSecrets = (parent: XmlElement) =>
-    Map.groupBy(
-      listValues(parent).filter(value => readSecrets(value).length > 0),
-      ({ element }) => attribute(element, 'name') ?? element.name,
-    );
-  const describe = (values: readonly PlacedValue[]): string => JSON.stringify(values.map(readSecrets));
   const old = indexSecrets(before);
-  return [...indexSecrets(after)].flatMap(([name, values]) =>
-    describe(old.get(name) ?? values) === describe(values) ? [] : name,
+  return [...indexSecrets(after)].flatMap(([name, secrets]) =>
+    (old.get(name) ?? secrets) === secrets ? [] : name,
   );
 }
