@@ -58,7 +58,8 @@ testOnHosts(
     await waitForServices(hosts);
 
     await crm('node1', 'resource param note set passwd wrong');
-    await crm('node2', 'resource param site-ip set ip 10.77.0.1000');
+    await crm('node2', 'resource param site-ip set ip 10.77.0.1000', 1);
+    await crm('node2', '--force resource param site-ip set ip 10.77.0.1000');
     await crm('node3', 'resource meta site-server set migration-threshold 3');
     await hosts.execute('node1', 'crm_resource --wait');
     assert.equal(await new Cluster(hosts, 3).findNodeOf('site-server'), undefined);

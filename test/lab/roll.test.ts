@@ -136,9 +136,9 @@ testOnHosts(
       async () => {
         const words = 'cluster roll --reboot \'echo "$HOME" >>/root/patched\'';
         await crm('node1', 'resource clear redis');
+        await hosts.execute('node1', 'crm_resource --wait');
         // The first host is the worst for the command: its successor must hand the roll over again.
         const [, first] = /^(node\d):/.exec((await crm('node1', `${words} --plan`)).output);
-        await hosts.execute('node1', 'crm_resource --wait');
         await hosts.executeOnAll('touch /run/not-rebooted');
         const since = Date.now() / 1000;
         const { output, transcript } = await runCommand(
