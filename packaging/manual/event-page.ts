@@ -36,13 +36,14 @@ const ALERTS = [
 
 const DOWNTIME = [
   '## How the downtime is measured',
-  'A service is down from the last moment at which it is known to have worked, to the end of its next start. A promotable clone is down until its next promotion, and any other clone only while no instance runs. An uncertain length has a mark, which is `precision` in JSON:',
+  'A service is down from the last moment at which it is known to have worked, to the end of its next start. With a `check-url`, it is down until its first good answer. A promotable clone is down until its next promotion, and any other clone only while no instance runs. An uncertain length has a mark, which is `precision` in JSON:',
   formatTable(
     ['the service ends by', 'the time begins with', 'mark'],
     [
       ['a stop or a demotion', 'the begin of that operation', 'none'],
       ['a stop that is slow or fails', 'the begin of that stop', '`(at most)`'],
       ['a stop after a lost carrier or gateway', 'the begin of that stop', '`(at least)`'],
+      ['a failure of its `check-url`', 'its last good answer', '`(at most)`'],
       ['a failure that `early-monitor` has found', 'its hint', 'none'],
       ['any other failure', 'the last successful monitor', '`(at most)`'],
       [
@@ -53,7 +54,8 @@ const DOWNTIME = [
       ['a power cut of all nodes', '"an unknown time"', ''],
     ],
   ),
-  "These are the times of the agents, so writes that wait for a replica do not count. They follow the DC's clock, so keep the clocks of the nodes synchronized.",
+  'Until that first answer, the time so far has the mark `(at least)`. The address of a clone is down while the copy beside it does not answer. A gate and the watch of a connection have no downtime.',
+  "Writes that wait for a replica do not count. The times follow the DC's clock, so keep the clocks of the nodes synchronized.",
 ];
 
 const STORAGE = [

@@ -71,7 +71,7 @@ const MAX_PAUSE_MS = 15_000;
 const hasOwnEntry = (event: ClusterEvent): boolean =>
   event.kind === 'result'
     ? event.outcome !== 'ok'
-    : !/^(?:decision|settled|output|input|alert)$/.test(event.kind);
+    : !/^(?:decision|settled|output|input|check|requested-state|alert)$/.test(event.kind);
 
 const isLate = ({ first, events }: Group, { time, durationMs }: Result): boolean =>
   first.kind === 'result' && time - durationMs - (events.at(-1)?.time ?? 0) > MAX_PAUSE_MS;
@@ -223,7 +223,7 @@ function describeTransition(
       ? []
       : {
           resource: result.resource,
-          durationMs: result.time - absence.from,
+          durationMs: (absence.to ?? result.time) - absence.from,
           precision: absence.precision ?? 'exact',
         };
   });

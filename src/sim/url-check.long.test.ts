@@ -54,7 +54,7 @@ test('an erring service gets one alert and its resolution, and no transition', (
   const failedVersion = readVersion();
   assert.deepEqual(listAlerts(3 * MINUTE), []);
   assert.equal(readVersion(), failedVersion, 'the same error has written to the CIB');
-  assert.deepEqual(listAlerts(2 * MINUTE), [`resolved: ${ERROR}`]);
+  assert.deepEqual(listAlerts(2 * MINUTE), [`resolved: ${ERROR}; shop was away for 5 min 6 s (at most)`]);
   assert.deepEqual(readWarnings(), []);
   assert.equal(countTransitions(), 0);
   assert.deepEqual(cluster.status.failures, []);

@@ -1,18 +1,32 @@
 /**
  * The times during which services were away: from the last moment at which a service is known to have worked to the end of
- * its next start, or promotion. The recorder has judged each event against the status of its time, so that any part of
- * the record can be read by itself.
+ * its next start, or promotion. A service with a `check-url` is away until its first good answer. The recorder has judged each
+ * event against the status of its time, so that any part of the record can be read by itself.
  */
 import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
+import {
+  covers,
+  isAnswered,
+  listUnansweredPeriods,
+  precedesStop,
+  type UnansweredPeriod,
+} from './unanswered.ts';
+import { identifyNotServing, listWeaknessPeriods } from './weaknesses.ts';
 
 /**
- * How well the record has the begin of an absence. `upper-limit`: a monitor has found the failure, and the service has ended at some
+ * How well the record has the length of an absence. `upper-limit`: a monitor has found the failure, and the service has ended at some
  * time since the monitor before. `estimate`: the node was lost or fenced, and has not reported the end. `lower-limit`: the node
- * had lost a connection for some time before the stop.
+ * had lost a connection for some time before the stop, or the service has not answered its check since its start.
  */
 export type Precision = 'exact' | 'upper-limit' | 'lower-limit' | 'estimate';
+
+/** A sum of an upper and a lower limit is neither. */
+export function combinePrecisions(precisions: readonly (Precision | undefined)[]): Precision | undefined {
+  const [first, second] = new Set(precisions.filter(precision => precision !== 'exact'));
+  return second === undefined ? first : 'estimate';
+}
 
 export interface Absence {
   readonly resource: string;
@@ -236,10 +250,94 @@ class AbsenceReader {
   }
 }
 
-export function listAbsences(events: readonly ClusterEvent[]): readonly RecordedAbsence[] {
+/** The absences by the results of the agents alone. */
+export function listAgentAbsences(events: readonly ClusterEvent[]): readonly RecordedAbsence[] {
   const reader = new AbsenceReader();
   for (const event of events) reader.read(event);
   return reader.absences;
+}
+
+/** The periods of the programs that the clients of a resource reach on the node of this event. */
+function selectPeriods(
+  periods: readonly UnansweredPeriod[],
+  resource: string,
+  event: ClusterEvent | undefined,
+): readonly UnansweredPeriod[] {
+  if (event === undefined || !('node' in event)) return [];
+  const programs = [resource, ...((event.kind === 'result' && event.servedBy) || [])];
+  return periods.filter(period => period.node === event.node && programs.includes(period.resource));
+}
+
+/** Extends an absence to the first good answer, but not into the `next` one. */
+function extendEnd(
+  absence: RecordedAbsence,
+  periods: readonly UnansweredPeriod[],
+  next: RecordedAbsence | undefined,
+): RecordedAbsence {
+  const { resource, to: startEnd, end, precision, hasUnknownBegin } = absence;
+  if (startEnd === undefined) return absence;
+  const waits = selectPeriods(periods, resource, end).filter(period => covers(period, startEnd));
+  if (waits.length === 0) return absence;
+
+  const answerTime = Math.min(Math.max(...waits.map(({ to }) => to)), next?.from ?? Number.POSITIVE_INFINITY);
+  const to = instant(Math.max(startEnd, answerTime));
+  const isKnown = waits.every(isAnswered) || hasUnknownBegin;
+  return {
+    ...absence,
+    to,
+    ...(!isKnown && { precision: combinePrecisions([precision, 'lower-limit']) ?? 'exact' }),
+  };
+}
+
+/** Extends an absence back to the last good answer, but not into the `previous` one. */
+function extendBegin(
+  absence: RecordedAbsence,
+  periods: readonly UnansweredPeriod[],
+  previous: RecordedAbsence | undefined,
+): RecordedAbsence {
+  const { resource, cause, precision } = absence;
+  const failures = selectPeriods(periods, resource, cause).filter(period =>
+    precedesStop(period, absence.from),
+  );
+  const from = instant(Math.max(Math.min(...failures.map(period => period.from)), previous?.to ?? 0));
+  if (from >= absence.from || absence.hasUnknownBegin || absence.isMigration) return absence;
+
+  // The service has failed at some time between two requests.
+  return {
+    ...absence,
+    from,
+    ...(precision && { precision: combinePrecisions([precision, 'upper-limit']) ?? 'exact' }),
+  };
+}
+
+/** The failures of a check that have ended without a restart. Each belongs to the incident of its problem. */
+function listPassedFailures(
+  events: readonly ClusterEvent[],
+  periods: readonly UnansweredPeriod[],
+): readonly RecordedAbsence[] {
+  const problems = listWeaknessPeriods(events);
+  return periods.flatMap(({ resource, from, to, end, isWarmUp }): RecordedAbsence | readonly [] => {
+    if (isWarmUp || end?.state !== 'serves' || end.isCopy) return [];
+    const problem = problems.findLast(
+      ({ begin, end }) =>
+        begin.weakness === identifyNotServing(resource) && begin.time <= to && (end?.time ?? to) >= from,
+    );
+    return problem ? { resource, from, to, precision: 'upper-limit', cause: problem.begin, end } : [];
+  });
+}
+
+/** The absences as the clients have had them. */
+export function listAbsences(events: readonly ClusterEvent[]): readonly RecordedAbsence[] {
+  const absences = listAgentAbsences(events);
+  const periods = listUnansweredPeriods(events);
+  if (periods.length === 0) return absences;
+
+  const extended = [...Map.groupBy(absences, ({ resource }) => resource).values()].flatMap(own =>
+    own
+      .map((absence, i) => extendEnd(absence, periods, own[i + 1]))
+      .map((absence, i, ended) => extendBegin(absence, periods, ended[i - 1])),
+  );
+  return [...extended, ...listPassedFailures(events, periods)].sort((left, right) => left.from - right.from);
 }
 
 export const listAllAbsences = memoize(listAbsences);
@@ -261,7 +359,9 @@ export function findEndedAbsences(
   { waiting, newest }: Readonly<Record<'waiting' | 'newest', readonly ClusterEvent[]>>,
 ): ReadonlyMap<ClusterEvent | undefined, RecordedAbsence> {
   const resources = new Set(
-    newest.flatMap(event => (event.kind === 'result' && event.isAvailable ? event.resource : [])),
+    newest.flatMap(event =>
+      event.kind === 'result' && event.isAvailable ? [event.resource, ...(event.servedBy ?? [])] : [],
+    ),
   );
   if (resources.size === 0) return new Map();
   const index = indexEvents(recorded);

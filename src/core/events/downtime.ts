@@ -2,12 +2,12 @@
 
 import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
-import { listAllAbsences, type Precision } from './absences.ts';
+import { combinePrecisions, listAllAbsences, type Precision } from './absences.ts';
 import { listGaps } from './coverage.ts';
 import type { ClusterEvent } from './event.ts';
-import { listFailedChecks, NO_END, type Period, type Routing } from './failed-checks.ts';
+import { listFailedChecks, NO_END, type Outage, type Routing } from './failed-checks.ts';
 import { listRecordedIncidents } from './incidents.ts';
-import { combinePrecisions, sumDowntimes } from './trouble.ts';
+import { sumDowntimes } from './trouble.ts';
 
 /** Times are in ISO 8601. */
 export interface ServiceDowntime {
@@ -27,10 +27,6 @@ interface Interruption {
   readonly from: number;
   to: number;
   readonly precisions: (Precision | undefined)[];
-}
-
-interface Outage extends Period {
-  readonly precision: Precision | undefined;
 }
 
 const NO_ROUTING: Routing = { cloned: [], addresses: [] };
@@ -92,10 +88,7 @@ export function measureDowntime(
       ({ resource, to }) =>
         !loops.some(loop => loop.resource === resource && loop.from <= to && to <= loop.to),
     );
-  // The record has both ends late: the begin after several requests, and the end when the cluster is at rest.
-  const failedChecks = listFailedChecks(events, parts, routing)
-    .filter(({ from }) => from >= begin)
-    .map((period): Outage => ({ ...period, precision: 'estimate' }));
+  const failedChecks = listFailedChecks(events, parts, routing).filter(({ from }) => from >= begin);
 
   const measured = mergeOutages([
     ...absences.filter(({ hasUnknownBegin }) => !hasUnknownBegin),

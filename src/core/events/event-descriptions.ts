@@ -15,6 +15,8 @@ export const EVENT_DESCRIPTIONS: Readonly<Record<Fact['kind'], string>> = {
   decision: 'The scheduler has planned new actions. The first 100 of a transition have their reasons.',
   input: "The DC has saved the scheduler's input for a transition.",
   result: 'An operation has ended. A probe or monitor with the expected result has no event.',
+  check:
+    'A service has given its `check-url` the first good answer after a start or a failure, or has ceased to.',
   slow: 'An operation has run for half of its timeout, or for 10 s and three times its last duration.',
   'near-miss': 'A monitor, probe or stop has failed, and is repeated before it counts.',
   output: 'The last 10 lines that a failed agent has printed.',

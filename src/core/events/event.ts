@@ -118,6 +118,10 @@ const FACT = variants('kind', {
     isCutOff: FLAG,
     /** The service is available now: for a promotable clone, in the promoted role. */
     isAvailable: FLAG,
+    /** The service has a `check-url`, and has just started. Its clients wait until an event `check` has its first good answer. */
+    awaitsAnswer: FLAG,
+    /** For the address of a clone: the primitives with a `check-url` that its clients reach on this node. */
+    servedBy: optional(NAMES),
     /** No other node provides it. */
     isAlone: FLAG,
     /** A crash soon after the recovery from a failure of this primitive, or of another one of its service. */
@@ -125,6 +129,15 @@ const FACT = variants('kind', {
     /** The outage of an attempt of `self-heal`, as in `healing`, and the number of that attempt. */
     outage: optional(TEXT),
     attempt: optional(COUNT),
+  }),
+  /** See `unanswered.ts`. `ended`: the check has ended without a good answer. `awayMs` is the time without one so far. */
+  check: open({
+    resource: TEXT,
+    node: TEXT,
+    state: oneOf('serves', 'not-serving', 'ended'),
+    awayMs: optional(number()),
+    /** The resource is an instance of a clone, so other nodes may serve. */
+    isCopy: FLAG,
   }),
   slow: OPERATION.extend({
     durationMs: number(),

@@ -1,13 +1,21 @@
 /** The times in which a service ran, and was known as not serving by its `check-url`. */
 
+import type { Precision } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
+import { listUnansweredPeriods } from './unanswered.ts';
 import { identifyNotServing, listWeaknessPeriods } from './weaknesses.ts';
 
 export const NO_END = Number.POSITIVE_INFINITY;
+/** A busy DC reports the problem of a failed check some seconds after its note. */
+const REPORT_DELAY_MS = 10_000;
 
-export interface Period {
+interface Period {
   readonly from: number;
   readonly to: number;
+}
+
+export interface Outage extends Period {
+  readonly precision: Precision | undefined;
 }
 
 /** The clients of a clone reach only the instance on the node of its address. */
@@ -44,23 +52,73 @@ function listStays(
 const isAboutNode = ({ text }: EventOfKind<'weakness'>, resource: string, node: string): boolean =>
   text.includes(`${resource} is not serving on ${node}: `);
 
-/** Each period begins with the report of the problem, after several failed requests. */
+interface FailedCheck extends Outage {
+  readonly resource: string;
+  readonly isOnNode: (node: string) => boolean;
+}
+
+function listFailures(events: readonly ClusterEvent[], parts: readonly string[]): readonly FailedCheck[] {
+  const problems = listWeaknessPeriods(events).flatMap(({ begin, end }) => {
+    const resource = parts.find(id => begin.weakness === identifyNotServing(id));
+    return resource === undefined ? [] : { resource, begin, from: begin.time, to: end?.time ?? NO_END };
+  });
+
+  // The record can miss the good answer, but the DC ends each problem. So a failure lasts only as long as its problem does.
+  const isLasting = (id: string) => problems.some(({ resource, to }) => resource === id && to === NO_END);
+  const measured = listUnansweredPeriods(events)
+    .filter(({ resource, hasFailed }) => hasFailed && parts.includes(resource))
+    .map(
+      ({ resource, node, from, to, end, isOpen, isWarmUp }): FailedCheck => ({
+        resource,
+        from,
+        to: isOpen && isLasting(resource) ? NO_END : to,
+        precision: judgePrecision({ isWarmUp, hasEnd: end !== undefined }),
+        isOnNode: name => name === node,
+      }),
+    );
+
+  // An older record has only the problem, with both ends late: the begin after several requests, and the end when the cluster is at rest.
+  const unmeasured = problems.filter(
+    ({ resource, from, to }) =>
+      !measured.some(
+        other => other.resource === resource && other.from <= to && other.to + REPORT_DELAY_MS >= from,
+      ),
+  );
+  return [
+    ...measured,
+    ...unmeasured.map(
+      ({ begin, ...period }): FailedCheck => ({
+        ...period,
+        precision: 'estimate',
+        isOnNode: node => isAboutNode(begin, period.resource, node),
+      }),
+    ),
+  ];
+}
+
+/** A failure begins at some time after the last good answer, and a warm-up exactly at its start. */
+function judgePrecision({ isWarmUp, hasEnd }: Readonly<Record<'isWarmUp' | 'hasEnd', boolean>>): Precision {
+  if (!hasEnd) return 'estimate';
+  return isWarmUp ? 'exact' : 'upper-limit';
+}
+
 export function listFailedChecks(
   events: readonly ClusterEvent[],
   parts: readonly string[],
   { cloned, addresses }: Routing,
-): readonly Period[] {
+): readonly Outage[] {
   const stays = addresses.flatMap(address => listStays(events, address));
 
-  return listWeaknessPeriods(events).flatMap(({ begin, end }): readonly Period[] => {
-    const resource = parts.find(id => begin.weakness === identifyNotServing(id));
-    if (resource === undefined) return [];
-
-    const period = { from: begin.time, to: end?.time ?? NO_END };
-    if (!cloned.includes(resource)) return period.from < period.to ? [period] : [];
-    return stays
-      .filter(({ node }) => isAboutNode(begin, resource, node))
-      .map(stay => ({ from: Math.max(stay.from, period.from), to: Math.min(stay.to, period.to) }))
-      .filter(({ from, to }) => from < to);
-  });
+  return listFailures(events, parts)
+    .flatMap(({ resource, isOnNode, ...outage }): readonly Outage[] => {
+      if (!cloned.includes(resource)) return [outage];
+      return stays
+        .filter(({ node }) => isOnNode(node))
+        .map(stay => ({
+          ...outage,
+          from: Math.max(stay.from, outage.from),
+          to: Math.min(stay.to, outage.to),
+        }));
+    })
+    .filter(({ from, to }) => from < to);
 }

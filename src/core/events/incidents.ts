@@ -138,7 +138,11 @@ function addEvent(group: Group, event: ClusterEvent): void {
 
 /** These events are no part of the work of the cluster, and can come at any time. */
 export const isAside = ({ kind }: ClusterEvent): boolean =>
-  kind === 'weakness' || kind === 'alert' || kind === 'requested-state' || kind === 'pause';
+  kind === 'weakness' ||
+  kind === 'check' ||
+  kind === 'alert' ||
+  kind === 'requested-state' ||
+  kind === 'pause';
 
 /** The failures of an unstable service are one incident. Its group becomes the last one again, so that it gets the recovery, too. */
 function resumeGroup(groups: Group[], event: ClusterEvent): Group | undefined {

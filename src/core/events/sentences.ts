@@ -43,6 +43,8 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       return event.decisions.map(describeDecision);
     case 'result':
       return [`${describeResult(event)}${describeReturn(absence)}`];
+    case 'check':
+      return describeAnswer(event);
     case 'slow':
       return [describeDelay(event)];
     case 'near-miss':
@@ -235,6 +237,12 @@ function describeReturn(absence: Absence | undefined): string {
     ? '; it was not away'
     : `; it was away for ${formatElapsed(absence.to - absence.from)}${formatPrecision(absence.precision)}`;
 }
+
+/** The event `weakness` has the sentence for a failure. */
+const describeAnswer = ({ resource, node, state, awayMs = 0 }: EventOfKind<'check'>): readonly string[] =>
+  state === 'serves'
+    ? [`${resource} serves on ${node}, after ${formatElapsed(awayMs)} without a good answer`]
+    : [];
 
 function describeHealing({ resource, state, attempts, isRequested }: EventOfKind<'healing'>): string {
   if (state === 'down') return `failures keep ${resource}, or a part of it, from running`;

@@ -4,7 +4,7 @@ import { formatElapsed } from '../base/duration-text.ts';
 import { memoize } from '../base/memoize.ts';
 import { formatList, listFirst } from '../base/text.ts';
 import { POWER_ON_CLIENT } from '../model/fence-parameters.ts';
-import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
+import { combinePrecisions, listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { endsLoss, isNodeLoss } from './node-losses.ts';
@@ -228,12 +228,6 @@ export function listUnpoweredNodes(events: readonly ClusterEvent[]): readonly st
   return [...lastClients].flatMap(([node, client]) => (client === POWER_ON_CLIENT ? node : []));
 }
 
-/** A sum of an upper and a lower limit is neither. */
-export function combinePrecisions(precisions: readonly (Precision | undefined)[]): Precision | undefined {
-  const [first, second] = new Set(precisions.filter(precision => precision !== 'exact'));
-  return second === undefined ? first : 'estimate';
-}
-
 /** A requested move that was over before the first fault is no cost of that fault. */
 function listCosts(incident: RecordedIncident): readonly RecordedAbsence[] {
   const [request, fault] = [incident.events.find(isIntended), incident.events.find(isFault)];
@@ -275,7 +269,7 @@ export function sumDowntimes(incident: RecordedIncident): readonly IncidentDownt
     ) {
       const from = Math.min(...absences.map(absence => absence.from));
       const to = Math.max(...absences.map(absence => absence.to));
-      const precision = combinePrecisions([precisions[0], 'upper-limit']);
+      const precision = combinePrecisions([precisions[0], precisions.at(-1), 'upper-limit']);
       return { resource, durationMs: to - from, precision, loop: { from, to } };
     }
     const durationMs = absences.reduce((sum, { from, to }) => sum + to - from, 0);

@@ -10,6 +10,7 @@ import {
 import { ObservationError, type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { findReachablePorts, verifyReachablePorts } from '../../client/reachable-ports.ts';
 import { expectDefined, unreachable } from '../../core/base/assert.ts';
+import { isCompanion } from '../../core/cib/service-parts.ts';
 import { formatPassedDrill } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
@@ -201,7 +202,9 @@ export class DrillRun {
       event =>
         event.kind === 'result' && event.outcome === 'ok' && event.isAvailable && event.node !== drill.node,
     );
-    const services = listServices(readClusterStatus(await this.#setting.client.readInput()));
+    const input = await this.#setting.client.readInput();
+    // The record has no return of a companion, which would so count as unmoved.
+    const services = listServices(readClusterStatus(input)).filter(({ id }) => !isCompanion(input.cib, id));
     if (events.some(({ kind }) => kind === 'fencing'))
       for (const line of describeUnmeasuredWrites(services)) session.writeLine(line);
     const unmoved = listUnmovedServices(drill, services, events);

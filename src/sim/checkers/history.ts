@@ -13,7 +13,7 @@
 
 import type { EffectOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
-import { listAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
+import { listAgentAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
@@ -136,7 +136,7 @@ export class HistoryChecker extends Checker {
       return [`the nodes have different records, of ${records.map(({ length }) => length)} events`];
 
     const [events = []] = records;
-    const absences = listAbsences(events);
+    const absences = listAgentAbsences(events);
     return [
       ...events.flatMap(event =>
         this.#isTrue(event) ? [] : `this has not happened: ${describeEvent(event)}`,

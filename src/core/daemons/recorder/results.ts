@@ -21,6 +21,7 @@ import {
 import { idOf, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
 import { listChangedChildren } from './changed-children.ts';
+import { isChecked, listServingCopies, observeCheck } from './checks.ts';
 import { RELEASE_TIME_MS } from './nodes.ts';
 import { markAttempt } from './retries.ts';
 import { findRelapse } from './service-states.ts';
@@ -62,25 +63,32 @@ export function observeResults(
   const changedHistories = listChangedChildren(findHistoryElement(oldState), findHistoryElement(state));
   for (const [oldHistory, history] of changedHistories) {
     // A deleted history has no result.
-    if (history === undefined) continue;
+    if (history !== undefined) observeHistory(turn, { cib, node, history }, oldHistory);
+    observeCheck(turn, cib, node, [oldHistory, history]);
+  }
+}
 
-    const oldRecords = oldHistory === undefined ? [] : readOperationRecords(oldHistory);
-    const newRecords = history.children.flatMap(xml =>
-      oldHistory?.children.includes(xml) ? [] : new OperationRecord(xml),
-    );
-    const observed: string[] = [];
-    for (const record of newRecords.sort((left, right) => left.call - right.call)) {
-      const outcome = judgeResult(record, oldRecords);
-      if (outcome === undefined) continue;
+function observeHistory(
+  turn: Turn,
+  { cib, node, history }: Pick<Result, 'cib' | 'node' | 'history'>,
+  oldHistory: XmlElement | undefined,
+): void {
+  const oldRecords = oldHistory === undefined ? [] : readOperationRecords(oldHistory);
+  const newRecords = history.children.flatMap(xml =>
+    oldHistory?.children.includes(xml) ? [] : new OperationRecord(xml),
+  );
+  const observed: string[] = [];
+  for (const record of newRecords.sort((left, right) => left.call - right.call)) {
+    const outcome = judgeResult(record, oldRecords);
+    if (outcome === undefined) continue;
 
-      // A failure has a second record as the last failure, and a node that joins writes its old results again.
-      const identity = identify(record);
-      if (observed.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
-      observed.push(identity);
+    // A failure has a second record as the last failure, and a node that joins writes its old results again.
+    const identity = identify(record);
+    if (observed.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
+    observed.push(identity);
 
-      const operation = nameOperation(record, oldRecords);
-      observeResult(turn, { cib, node, history, record, operation, outcome });
-    }
+    const operation = nameOperation(record, oldRecords);
+    observeResult(turn, { cib, node, history, record, operation, outcome });
   }
 }
 
@@ -139,8 +147,8 @@ function observeResult(turn: Turn, result: Result): void {
     ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isCutOff && { isCutOff }),
     ...(relapseOf && { relapseOf }),
-    // A fence device is no service, and has no downtime. A reload is recorded as a start, but ends none.
-    ...(isService(history) && operation !== 'reload' && judgeService(result, time)),
+    // Only a service has a downtime. A reload is recorded as a start, but ends none.
+    ...(isService(result.cib, history) && operation !== 'reload' && judgeService(result, time)),
   };
 
   // The repeated failure of an attempt of `self-heal` is no event, and gets only a line in the log.
@@ -227,6 +235,9 @@ function judgeService(result: Result, time: Instant) {
   const needsPromotion = isPromotable(cib, resource);
   const { operation = '', expectedExitStatus } = record;
 
+  const copies = listServingCopies(cib, resource);
+  const servedBy = copies.length > 0 && { servedBy: copies };
+
   const isFoundServing = outcome === 'active' && (!needsPromotion || findProbedRole(record) === 'promoted');
   const beginsService = needsPromotion
     ? operation === 'promote'
@@ -235,7 +246,8 @@ function judgeService(result: Result, time: Instant) {
   if (isAvailable) {
     // A resource that is no clone has only this copy, so the histories of the other nodes are not read.
     const isAlone = !isCloned(cib, resource) || !isProvidedElsewhere(cib, resource, [node]);
-    return { isAvailable, ...(isAlone && { isAlone }) };
+    const awaitsAnswer = outcome === 'ok' && isChecked(cib, resource);
+    return { isAvailable, ...(isAlone && { isAlone }), ...(awaitsAnswer && { awaitsAnswer }), ...servedBy };
   }
 
   // A failed probe ends nothing, unless the resource was expected to run and is not promotable.
@@ -253,5 +265,6 @@ function judgeService(result: Result, time: Instant) {
   return {
     awaySince: findLastSuccess(result, time),
     ...(record.hintAge !== undefined && { isHinted: true }),
+    ...servedBy,
   };
 }

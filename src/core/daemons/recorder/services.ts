@@ -2,6 +2,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { type Instant, instant } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { isCompanion } from '../../cib/service-parts.ts';
 import type { LostService } from '../../events/event.ts';
 import { isTrue } from '../../model/boolean.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
@@ -65,8 +66,9 @@ export const isPromotable = (cib: XmlElement, resource: string): boolean => find
 export const getBundleId = (part: string): string =>
   part.replace(/-(?:ip-.+|(?:docker-|podman-|rkt-)?\d+)$/, '');
 
-/** Nothing depends on a running fence device. */
-export const isService = (history: XmlElement): boolean => attribute(history, 'class') !== 'stonith';
+/** No client needs a fence device, or a companion such as a gate. */
+export const isService = (cib: XmlElement, history: XmlElement): boolean =>
+  attribute(history, 'class') !== 'stonith' && !isCompanion(cib, idOf(history) ?? '');
 
 type ActiveRole = 'started' | 'promoted' | undefined;
 
@@ -157,18 +159,21 @@ interface Loss {
 export function listLostServices(cib: XmlElement, { node, since, excluded }: Loss): readonly LostService[] {
   const nodeState = listNodeStates(cib).find(state => nameOf(state) === node);
   const histories = findHistoryElement(nodeState)?.children ?? [];
-  return histories.filter(isService).flatMap(history => {
-    const resource = idOf(history) ?? '';
-    const last = findLastAction(readOperationRecords(history));
+  return histories
+    .filter(history => isService(cib, history))
+    .flatMap(history => {
+      const resource = idOf(history) ?? '';
+      const last = findLastAction(readOperationRecords(history));
 
-    // After its `migrate_to`, a service is on the target.
-    const isArriving = last?.operation === 'migrate_from' && isPending(last);
-    if (!isArriving && !providesService(cib, history)) return [];
-    if (isProvidedElsewhere(cib, resource, [node, ...excluded])) return [];
+      // After its `migrate_to`, a service is on the target.
+      const isArriving = last?.operation === 'migrate_from' && isPending(last);
+      if (!isArriving && !providesService(cib, history)) return [];
+      if (isProvidedElsewhere(cib, resource, [node, ...excluded])) return [];
 
-    // A service that was being stopped or demoted has been down since the begin of that action.
-    const isEnding = last !== undefined && isPending(last) && /^(?:stop|demote)$/.test(last.operation ?? '');
-    const stopBegin = isEnding && last.lastChange !== undefined ? last.lastChange * 1000 : since;
-    return { resource, since: instant(Math.floor(Math.min(since, stopBegin))) };
-  });
+      // A service that was being stopped or demoted has been down since the begin of that action.
+      const isEnding =
+        last !== undefined && isPending(last) && /^(?:stop|demote)$/.test(last.operation ?? '');
+      const stopBegin = isEnding && last.lastChange !== undefined ? last.lastChange * 1000 : since;
+      return { resource, since: instant(Math.floor(Math.min(since, stopBegin))) };
+    });
 }
