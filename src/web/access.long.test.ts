@@ -40,6 +40,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ['configure', 'POST apply?allow=interruption', 'primitive d Dummy'],
   ['configure', 'POST validation', {}],
   ['configure', 'POST alerts/mail/test'],
+  ['configure', 'DELETE alerts/mail/recipients/mail-recipient-1'],
   ['configure', 'POST fencing/fence-pdu/test'],
   ...['grant', 'suspend', 'activate', 'revoke'].map(
     verb => ['configure', `POST tickets/site/${verb}`] as const,
