@@ -15,7 +15,7 @@ const defineProgram = (meta: string): string =>
 
 const STATEMENTS = `${defineProgram('check-attribute=serves')}
 clone proxies proxy
-primitive ip Dummy op monitor interval=10s
+primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.9 op monitor interval=10s
 colocation with-proxy inf: ip proxies
 order after-proxy Optional: proxies ip
 location serving ip rule 100: serves eq 1
@@ -85,7 +85,7 @@ function overload(cluster: HealingCluster, durationMs: number): void {
   }
 }
 
-test('an overload of five minutes moves the address once, and is reported once', () => {
+test('an overload of five minutes moves the address once, and is one incident', () => {
   const cluster = createCluster();
   cluster.change(ALERT);
   const readAlerts = collectAlerts(cluster);
@@ -96,8 +96,12 @@ test('an overload of five minutes moves the address once, and is reported once',
   assert.deepEqual(readValues(cluster), ['1', '1', '1']);
 
   const alerts = readAlerts(3 * MINUTE).filter(({ CRM_alert_kind }) => CRM_alert_kind === 'incident');
-  assert.ok(alerts.length <= 4, alerts.map(({ CRM_alert_desc }) => CRM_alert_desc).join('\n'));
-  assert.equal(alerts.at(-1)?.CRM_alert_incident_state, 'resolved');
+  assert.deepEqual(
+    alerts.map(({ CRM_alert_incident_state }) => CRM_alert_incident_state),
+    ['open', 'open', 'resolved'],
+  );
+  assert.equal(new Set(alerts.map(({ CRM_alert_incident }) => CRM_alert_incident)).size, 1);
+  assert.match(alerts[2].CRM_alert_desc, /^proxy is not serving on .*; ip was away for /);
 });
 
 for (const [symptom, limit] of [

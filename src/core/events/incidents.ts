@@ -6,7 +6,7 @@ import { listAbsences, type RecordedAbsence } from './absences.ts';
 import { type ClusterEvent, type EventOfKind, listSubjects } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
 import { deferToQuorum, isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
-import { groupWeaknesses } from './weaknesses.ts';
+import { groupWeaknesses, identifyNotServing, listWeaknessPeriods } from './weaknesses.ts';
 
 export interface RecordedIncident {
   readonly begin: Instant;
@@ -208,11 +208,44 @@ function addPause(groups: readonly Group[], pause: EventOfKind<'pause'>): void {
   events?.splice(events.findIndex(isEffect) + 1, 0, pause);
 }
 
+/** A busy DC reports a failed check only after the move that the check has caused. */
+const MAX_REPORT_DELAY_MS = 30_000;
+
+/** Whether an address has left a copy of a clone while the problem of its check was open. */
+function followsFailedCheck(move: Group, problems: Group): boolean {
+  const stops = move.events.flatMap(event =>
+    event.kind === 'result' && event.operation === 'stop' ? event : [],
+  );
+  const isDuringProblem = (copy: string, time: Instant): boolean =>
+    listWeaknessPeriods(problems.events).some(
+      ({ begin, end }) =>
+        begin.weakness === identifyNotServing(copy) &&
+        begin.time - MAX_REPORT_DELAY_MS <= time &&
+        time <= (end?.time ?? time),
+    );
+  return stops.some(stop => stop.servedBy?.some(id => isDuringProblem(id, stop.time)));
+}
+
+/** A failed check and the moves of its address are one incident. Adds those moves to `weaknesses`, and returns the other groups. */
+function mergeMovesByChecks(groups: readonly Group[], weaknesses: readonly Group[]): readonly Group[] {
+  return groups.filter(group => {
+    const isUnexplained = group.events.some(event => 'servedBy' in event) && !group.events.some(isCause);
+    const problems = isUnexplained ? weaknesses.find(other => followsFailedCheck(group, other)) : undefined;
+    if (problems === undefined) return true;
+
+    problems.events.push(...group.events);
+    problems.events.sort((left, right) => left.order - right.order);
+    problems.phase = group.phase;
+    return false;
+  });
+}
+
 export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly RecordedIncident[] {
   const weaknesses = groupWeaknesses(events).map(
     (own): Group => ({ events: own, losses: [], holds: new Map(), phase: 'settled' }),
   );
-  const groups = [...groupEvents(events.filter(event => !isAside(event))), ...weaknesses].sort(
+  const others = mergeMovesByChecks(groupEvents(events.filter(event => !isAside(event))), weaknesses);
+  const groups = [...others, ...weaknesses].sort(
     (left, right) => (left.events[0]?.order ?? 0) - (right.events[0]?.order ?? 0),
   );
   for (const event of events) if (event.kind === 'pause') addPause(groups, event);

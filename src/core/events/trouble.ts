@@ -50,9 +50,13 @@ const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbs
 export function listTroubles(incident: RecordedIncident): readonly ClusterEvent[] {
   const joins = new Set(incident.unseenEnds.map(({ join }) => join));
   const faults = incident.events.filter(event => isFault(event) || joins.has(event));
+  const ends = listInterruptions(incident).map(({ cause }) => cause);
+  // The move of an address can have had its alert before the problem of its check. That alert must continue, and be resolved once.
+  if (faults.length > 0 && faults.every(({ kind }) => kind === 'weakness'))
+    return incident.events.filter(event => faults.includes(event) || ends.includes(event));
   if (faults.length > 0) return faults;
   if (incident.events.some(isIntended) && describeSecondCopy(incident.events) === undefined) return [];
-  return listInterruptions(incident).map(({ cause }) => cause);
+  return ends;
 }
 
 /** The services and nodes that an incident has taken away, and that have not returned. */
