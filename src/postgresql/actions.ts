@@ -42,13 +42,16 @@ import {
   usesAgentSettings,
   writeStandbySignal,
 } from './server.ts';
-import { HANG_REASON, isHung, recordSilence } from './silence.ts';
+import { unlessUnreadable } from './settings-file.ts';
+import { describeHang, isHung, recordSilence } from './silence.ts';
 import { observeStandby, setSource, tendStandby } from './standby.ts';
 import { listCandidates } from './standby-choice.ts';
 import { describeLostTablespace, rememberTablespaces } from './tablespaces.ts';
 
 /** An announced stop that has not happened by then was cancelled. */
 const LEAVING_SECONDS = 60;
+
+const KILL_SECONDS = 10;
 
 const STARTED_OUTSIDE = 'PostgreSQL was started outside of the cluster';
 
@@ -203,14 +206,30 @@ async function shutDown(context: Context): Promise<void> {
  * host would be promoted again. A primary without a successor is promoted again anyway, so it gets the time to write its buffers.
  */
 async function killIfHung(context: Context): Promise<void> {
-  if (!isHung(context) || (isPromoted(context) && !(await canFailOver(context)))) return;
+  const reason = describeHang(context);
+  if (reason === undefined || (isPromoted(context) && !(await canFailOver(context)))) return;
 
-  log(context.instance, `the server is killed: ${HANG_REASON}`);
-  await killServer(context.instance);
+  log(context.instance, `the server is killed: ${reason}`);
+  context.run.update({ killedAt: uptime() });
+  await killServer(context.instance, (KILL_SECONDS + 0.1) * 1000);
+}
+
+/**
+ * No signal ends a process that waits for a stalled disk. Its successor would wait for the timeouts of the demotion and the stop,
+ * after which the node is fenced anyway. Without fencing, a failed stop would block the database even after the disk has returned.
+ */
+async function checkKilled({ instance, run, cluster }: Context): Promise<void> {
+  const killedAt = unlessUnreadable(() => run.state?.killedAt);
+  if (killedAt === undefined || uptime() < killedAt + KILL_SECONDS) return;
+
+  const [survivor] = listServerProcesses(instance);
+  if (survivor !== undefined && (await cluster.hasFencing().catch(() => false)))
+    throw new Error(`the process ${survivor.pid} of PostgreSQL has outlived SIGKILL by ${KILL_SECONDS} s`);
 }
 
 async function stop(context: Context): Promise<number> {
   await attempt(() => killIfHung(context));
+  await checkKilled(context);
   await shutDown(context);
   await attempt(() => rememberStop(context));
   await attempt(() => publishStop(context));
@@ -256,7 +275,9 @@ async function stopUntilMonitor(context: Context): Promise<number> {
 async function demote(context: Context): Promise<number> {
   const { instance } = context;
   await killIfHung(context);
-  if (findPostmaster(instance) === undefined || findDiskFault(context) !== undefined) return stop(context);
+  await checkKilled(context);
+  const hasEnded = findPostmaster(instance) === undefined || context.run.state?.killedAt !== undefined;
+  if (hasEnded || findDiskFault(context) !== undefined) return stop(context);
   if (await mayStartLater(context).catch(() => false)) return stopUntilMonitor(context);
   if (isPromoted(context) || !hasStandbySignal(instance)) await shutDown(context);
   return start(context);
@@ -297,8 +318,9 @@ async function tendInMonitor(context: Context, { isProbe }: { readonly isProbe: 
   const isSettled = await tend(context, { mayRepair: !isProbe });
 
   // The verdict follows the query, so that a server that answers again has not failed.
-  if (isHung(context))
-    return fail(context, isPromoted(context) ? OCF.failedPromoted : OCF.unknownError, HANG_REASON);
+  const hang = describeHang(context);
+  if (hang !== undefined)
+    return fail(context, isPromoted(context) ? OCF.failedPromoted : OCF.unknownError, hang);
 
   if (isSettled && !isProbe) context.onSettled?.();
   return isPromoted(context) ? OCF.runningPromoted : OCF.ok;

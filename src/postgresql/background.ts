@@ -73,7 +73,7 @@ export async function beginArchiving({ instance, run }: Context, primary: Positi
   );
 }
 
-function isRunning(leader: Leader | undefined): boolean {
+export function isRunning(leader: Leader | undefined): boolean {
   const entry = leader && runAsRoot(() => readProcess(leader.pid));
   return entry !== undefined && entry.startTime === leader?.startTime && entry.state !== 'ended';
 }

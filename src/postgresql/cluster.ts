@@ -111,6 +111,13 @@ export class Cluster {
     return true;
   }
 
+  /** Whether the cluster answers a failed stop by fencing. */
+  async hasFencing(): Promise<boolean> {
+    const cib = await this.readCib();
+    const { isFencingOn } = await import('./succession.ts');
+    return cib !== undefined && isFencingOn(cib);
+  }
+
   /** Whether the present start is one of `self-heal` that no person has requested. */
   async isUnaskedAttempt(): Promise<boolean> {
     // The whole CIB can be large.

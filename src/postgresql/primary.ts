@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { COMMITS_WAIT, formatState, SCORES } from '../core/postgresql/attributes.ts';
+import { COMMITS_WAIT, formatState, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
   findPrimary,
   planPromotion,
@@ -37,6 +37,9 @@ import {
   REPLICATION_ROLE,
   writeSettings,
 } from './settings.ts';
+import { findPatienceMs } from './silence.ts';
+import { offerSlots } from './slot-offer.ts';
+import { hasStalled, judgeStall, nameStall, recordStall } from './stalled-wal.ts';
 import { observeStandby, withReceivedWal } from './standby.ts';
 import { chooseStandby, findFlushed } from './standby-choice.ts';
 import { lookForUnloggedRows } from './unlogged-tables.ts';
@@ -141,6 +144,7 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
     backlog: reportBacklog(instance),
     logicalSlots: facts.logicalSlots,
     mayHaveUnloggedRows: context.run.state?.unlogged?.mayHaveRows,
+    stall: nameStall(context),
     settingsError: facts.settingsError ?? undefined,
     address: { host: findOwnAddress(context), port },
   };
@@ -177,8 +181,14 @@ export async function tendPrimary(
   const { instance, cluster, run } = context;
   for (let round = 1; ; round += 1) {
     const reading = await cluster.read();
-    const facts = readServerFacts(instance);
-    const local = reportPrimary(context, facts);
+    const facts = readServerFacts(instance, findPatienceMs(context));
+    recordStall(context, facts);
+    // Only a monitor can report the failure.
+    if (mayRepair) judgeStall(context, reading);
+    const local = {
+      ...reportPrimary(context, facts),
+      slotOffer: await offerSlots(context, reading, facts, { mayRepair: mayRepair === true }),
+    };
     await cluster.publish({ report: local, score: SCORES.primary, kept: findNewestKept(instance) });
     await attempt(() => claimTimeline(instance, facts.position.timeline));
     await attempt(() => saveRole(instance, { synchronous_standby_names: facts.standbyNames }));
@@ -202,6 +212,12 @@ export async function tendPrimary(
   }
 }
 
+function describeCommits(context: Context, { record }: Reading): string | undefined {
+  if (hasStalled(context)) return WAL_STALLED;
+  if (record?.standby !== undefined) return undefined;
+  return context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
+}
+
 /** All work beside the choice of the synchronous standby. `isSettled`: that choice has left no step. */
 async function tendSurroundings(
   context: Context,
@@ -211,9 +227,11 @@ async function tendSurroundings(
 ): Promise<void> {
   const { instance, cluster } = context;
   if (isSettled) await correctSettings(context, facts);
-  createReplicationRole(context);
+  // A query that waits for a stalled disk would count as silence, which fails the primary without a test of its standby.
+  const canWrite = !hasStalled(context, 1);
+  if (canWrite) createReplicationRole(context);
   // Both would delay the entry of the standby.
-  if (reading.record?.standby !== undefined) {
+  if (canWrite && reading.record?.standby !== undefined) {
     leaveCrowdedSegment(context, facts);
     hastenCheckpoint(context);
   }
@@ -226,10 +244,7 @@ async function tendSurroundings(
     copying.map(({ node }) => node),
   );
 
-  const alone = context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
-  await cluster.publish({
-    state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
-  });
+  await cluster.publish({ state: formatState('primary', describeCommits(context, reading)) });
 
   if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
   if (mayRepair) await attempt(() => lookForUnloggedRows(context));

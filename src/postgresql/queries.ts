@@ -12,7 +12,7 @@ import { formatConnection, formatSource } from './settings.ts';
 
 export const PSQL = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d'] as const;
 
-const QUERY_TIMEOUT_MS = 10_000;
+export const QUERY_TIMEOUT_MS = 10_000;
 
 function findLocalLogin(instance: Instance, timeoutMs: number): Login {
   const postmaster = findPostmaster(instance);
@@ -93,6 +93,19 @@ export interface IdleSlot {
   readonly holdsRows: boolean;
 }
 
+/** A slot that takes part in the synchronization of logical slots. */
+export interface SyncSlot {
+  readonly name: string;
+  readonly isActive: boolean;
+  /** A physical slot has none before its first use. */
+  readonly hasPosition: boolean;
+  /** A copy is temporary until it has reached the slot of the primary. */
+  readonly isTemporary: boolean;
+  readonly isValid: boolean;
+  /** PostgreSQL has made it as a copy. That remains true after a promotion. */
+  readonly isCopy: boolean;
+}
+
 export interface ServerFacts {
   readonly isStandby: boolean;
   /** Applied by a standby, or flushed by a primary. */
@@ -106,11 +119,19 @@ export interface ServerFacts {
   readonly received: number;
   /** The wait event of the recovery. */
   readonly recoveryWait: string | null;
+  /** A process writes or syncs WAL, or waits for one that does. */
+  readonly waitsForWal: boolean;
   readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
   readonly senders: readonly Sender[];
   readonly idleSlots: readonly IdleSlot[];
   /** Without the temporary and the invalidated ones. */
   readonly logicalSlots: readonly string[];
+  /** The logical slots with `failover`, which exists from PostgreSQL 17 on. */
+  readonly failoverSlots: readonly SyncSlot[];
+  /** The physical slots through which the standbys stream. */
+  readonly standbySlots: readonly SyncSlot[];
+  readonly freeSlotCount: number;
+  readonly isWalLogical: boolean;
   readonly archiveMode: string;
   /** The last file for which the archiver has failed. */
   readonly failedFile: string | null;
@@ -127,6 +148,13 @@ export interface ServerFacts {
 const IS_VALID = `(wal_status IS DISTINCT FROM 'lost' AND to_jsonb(slot) ->> 'invalidation_reason' IS NULL
   AND to_jsonb(slot) ->> 'conflicting' IS DISTINCT FROM 'true')`;
 
+const STANDBY_SLOT_PREFIX = 'pacemaker_standby_';
+
+const selectSyncSlots = (condition: string): string =>
+  `ARRAY(SELECT jsonb_build_object('name', slot_name, 'isActive', active, 'hasPosition', restart_lsn IS NOT NULL OR NOT ${IS_VALID},
+    'isTemporary', temporary, 'isValid', ${IS_VALID}, 'isCopy', to_jsonb(slot) @> '{"synced": true}')
+    FROM pg_get_replication_slots() slot WHERE ${condition})`;
+
 /** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. A view costs a new session more than its functions do. */
 const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
@@ -135,6 +163,7 @@ const FACTS = `SELECT jsonb_build_object(
   'isDelayed', current_setting('recovery_min_apply_delay') <> '0',
   'received', coalesce(pg_last_wal_receive_lsn() - '0/0', 0),
   'recoveryWait', (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'),
+  'waitsForWal', EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE lower(wait_event) IN ('walwrite', 'walsync', 'walinitwrite', 'walinitsync')),
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
   'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'state', state,
     'flushed', flush_lsn - '0/0', 'isSynchronous', sync_priority > 0) FROM pg_stat_get_wal_senders()),
@@ -142,6 +171,10 @@ const FACTS = `SELECT jsonb_build_object(
     'holdsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
     FROM pg_get_replication_slots() WHERE NOT active),
   'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() slot WHERE slot_type = 'logical' AND NOT temporary AND ${IS_VALID}),
+  'failoverSlots', ${selectSyncSlots(`slot_type = 'logical' AND to_jsonb(slot) @> '{"failover": true}'`)},
+  'standbySlots', ${selectSyncSlots(`slot_type = 'physical' AND starts_with(slot_name, '${STANDBY_SLOT_PREFIX}')`)},
+  'freeSlotCount', current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_get_replication_slots()),
+  'isWalLogical', current_setting('wal_level') = 'logical',
   'archiveMode', current_setting('archive_mode'),
   'failedFile', (pg_stat_get_archiver()).last_failed_wal,
   'settingsError', CASE WHEN NOT pg_is_in_recovery() THEN (
@@ -174,9 +207,13 @@ export function readServerFacts(instance: Instance, timeoutMs = QUERY_TIMEOUT_MS
 
 const SLOT_PREFIX = 'pacemaker_copy_';
 
+const formatSlotName = (prefix: string, node: string): string =>
+  `${prefix}${node.toLowerCase().replace(/\W/g, '_')}`.slice(0, 63);
+
+export const nameStandbySlot = (node: string): string => formatSlotName(STANDBY_SLOT_PREFIX, node);
+
 /** This slot keeps the WAL from the beginning of a copy until the node streams. */
-export const nameSlot = (node: string): string =>
-  `${SLOT_PREFIX}${node.toLowerCase().replace(/\W/g, '_')}`.slice(0, 63);
+export const nameSlot = (node: string): string => formatSlotName(SLOT_PREFIX, node);
 
 export const isCopySlot = ({ name }: IdleSlot): boolean => name.startsWith(SLOT_PREFIX);
 

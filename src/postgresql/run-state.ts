@@ -26,6 +26,21 @@ interface RunState {
   /** Standbys that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   readonly silentSince?: number | undefined;
+  /** A process has waited for the disk of the WAL since then, and the flushed position has not moved. */
+  readonly stall?:
+    | {
+        readonly flushed: number;
+        readonly since: number;
+        /** The disk of the synchronous standby has answered since then. */
+        readonly survivedSince?: number | undefined;
+        /** The monitor has failed for it. */
+        readonly isFatal?: boolean;
+      }
+    | undefined;
+  /** The last test write of a standby. */
+  readonly diskTest?: Leader;
+  /** When the agent has first killed the hung server. */
+  readonly killedAt?: number;
   /** The address at which the standbys connect to a primary. */
   readonly address?: { readonly host: string; readonly until: number };
   /** A standby that does not stream has the address of its primary, the time of the next trial, and the error of the last one. */
@@ -47,6 +62,8 @@ interface RunState {
   readonly allowed?: { readonly epoch: string | undefined; readonly nodes: readonly string[] };
   /** While a standby is away: the further WAL that the primary keeps. It is 0 after the disk has run low. */
   readonly walRaiseBytes?: number | undefined;
+  /** The logical slots of a primary send no change that one of these physical slots has not confirmed. */
+  readonly awaitedSlots?: readonly string[];
   /** The last look at the files of the unlogged tables. */
   readonly unlogged?: { readonly mayHaveRows: boolean; readonly until: number };
   /** The last decision of each topic. */

@@ -208,14 +208,15 @@ export async function stopServer(instance: Instance, patienceMs: number): Promis
   await killServer(instance);
 }
 
-export const killServer = (instance: Instance): Promise<void> => killAll(() => listServerProcesses(instance));
+export const killServer = (instance: Instance, patienceMs?: number): Promise<void> =>
+  killAll(() => listServerProcesses(instance), patienceMs);
 
-/** The timeout of the action limits the wait for a process that hangs in the kernel. */
-export async function killAll(list: () => readonly ProcessEntry[]): Promise<void> {
-  await waitUntil(
-    () => list().map(({ pid }) => sendSignal(pid, 'SIGKILL')).length === 0,
-    Number.POSITIVE_INFINITY,
-  );
+/** By default, the timeout of the action limits the wait for a process that hangs in the kernel. */
+export async function killAll(
+  list: () => readonly ProcessEntry[],
+  patienceMs = Number.POSITIVE_INFINITY,
+): Promise<void> {
+  await waitUntil(() => list().map(({ pid }) => sendSignal(pid, 'SIGKILL')).length === 0, patienceMs);
 }
 
 /** A server that systemd or a person has restarted does not wait for its standby. */

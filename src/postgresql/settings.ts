@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import type { Address } from '../core/postgresql/decision.ts';
+import { REWRITE_TRIGGER } from '../core/previous-release/postgresql-settings.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
 import { listUnarchived } from './backlog.ts';
 import type { Context } from './context.ts';
@@ -18,9 +19,11 @@ export const REPLICATION_ROLE = 'pacemaker_replication';
 /** In the strict mode, commits wait for this name while there is no standby. No node has it. */
 const NOBODY = '"no standby"';
 
-interface RoleSettings {
+export interface RoleSettings {
   readonly awaited?: string | undefined;
   readonly source?: Address | undefined;
+  /** The physical slot through which a standby streams, and whether it copies the logical ones. */
+  readonly slot?: { readonly name: string; readonly copies: boolean } | undefined;
 }
 
 export const formatConnection = (values: Readonly<Record<string, string | number>>): string =>
@@ -79,10 +82,10 @@ function formatStampCommand({ run }: Context): string {
   return `${isPromotion} && { test ! -e pg_wal/%f || cat pg_wal/%f; } >%p && cat ${stamp} >>%p`;
 }
 
-const listManaged = (context: Context, { awaited, source }: RoleSettings): Record<string, string> => ({
+const listManaged = (context: Context, { awaited, source, slot }: RoleSettings): Record<string, string> => ({
   synchronous_standby_names: formatStandbyNames(context, awaited),
   primary_conninfo: source === undefined ? '' : formatSource(context.instance, source, context.node),
-  primary_slot_name: '',
+  primary_slot_name: slot?.name ?? '',
   hot_standby: 'on',
   wal_log_hints: 'on',
   // Such a restart would be one of a primary.
@@ -93,6 +96,15 @@ const listManaged = (context: Context, { awaited, source }: RoleSettings): Recor
   // At a target, the server would promote itself.
   ...Object.fromEntries(TARGET_SETTINGS.map(name => [name, ''])),
 });
+
+/** PostgreSQL 15 and 16 would refuse these names, and without such slots the administrator's values count. */
+function listSlotSettings({ run }: Context, { slot }: RoleSettings): Record<string, string> {
+  const awaitedSlots = run.state?.awaitedSlots ?? [];
+  return {
+    ...(slot?.copies && { sync_replication_slots: 'on', hot_standby_feedback: 'on' }),
+    ...(awaitedSlots.length > 0 && { synchronized_standby_slots: awaitedSlots.join(',') }),
+  };
+}
 
 const HEADER = '# The cluster writes this file. Edit the included one.\n';
 
@@ -106,14 +118,16 @@ export function writeSettings(context: Context, role: RoleSettings): boolean {
     ...listDefaults(context),
     include: join(instance.configuration, 'postgresql.conf'),
     ...listManaged(context, role),
+    ...listSlotSettings(context, role),
     ...(listUnarchived(instance).length > 0 && { wal_recycle: 'off' }),
   };
-  const hasChanged = run.write('postgresql.conf', `${HEADER}${formatSettings(settings)}`);
+  const trigger = 'synchronized_standby_slots' in settings ? REWRITE_TRIGGER : '';
+  const hasChanged = run.write('postgresql.conf', `${HEADER}${trigger}${formatSettings(settings)}`);
   return deleteOverrides(context) || hasChanged;
 }
 
 export const canResumeRecycling = ({ instance, run }: Context): boolean =>
-  /^wal_recycle /m.test(run.read('postgresql.conf') ?? '') && listUnarchived(instance).length === 0;
+  /^wal_recycle = 'off'/m.test(run.read('postgresql.conf') ?? '') && listUnarchived(instance).length === 0;
 
 /** `ALTER SYSTEM` and `pg_basebackup -R` write to a file that overrides all others. Returns whether it had a managed setting. */
 export function deleteOverrides(context: Context): boolean {

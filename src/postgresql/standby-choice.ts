@@ -3,10 +3,12 @@ import { uptime } from 'node:os';
 import { holds } from '../core/postgresql/position.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
+import { MEGABYTE } from './files.ts';
 import type { ServerFacts } from './queries.ts';
 import { parseStandbyNames } from './settings.ts';
-import { MAX_LAG_BYTES } from './standby.ts';
 
+/** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
+export const MAX_LAG_BYTES = 16 * MEGABYTE;
 /** Node attributes and the time change the scheduler's answer without a change of the configuration. */
 const ANSWER_SECONDS = 20;
 
@@ -38,7 +40,7 @@ export function listCandidates({ run }: Context, { peers }: Reading, facts: Serv
     .sort((left, right) => findFlushed(facts, right) - findFlushed(facts, left));
 }
 
-async function isPromotable({ run, cluster }: Context, node: string): Promise<boolean> {
+export async function isPromotable({ run, cluster }: Context, node: string): Promise<boolean> {
   const epoch = await cluster.readEpoch();
   const answers = run.state?.promotable ?? [];
   const last = answers.find(answer => answer.node === node);

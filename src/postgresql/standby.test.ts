@@ -17,7 +17,8 @@ import { SCORES } from '../core/postgresql/attributes.ts';
 import { ACTIONS } from './actions.ts';
 import type { ServerFacts } from './queries.ts';
 import { findPostmaster, stopServer } from './server.ts';
-import { MAX_LAG_BYTES, observeStandby, setSource, tendStandby } from './standby.ts';
+import { observeStandby, setSource, tendStandby } from './standby.ts';
+import { MAX_LAG_BYTES } from './standby-choice.ts';
 
 test('a standby outside the record has a score only close behind the primary, and with room on its disk', async context => {
   const db = await startStandby(context);
@@ -124,7 +125,7 @@ test('a standby is reloaded until it has left its former primary', async context
   db.setFacts({ source: 'host=b' });
   await tendStandby(db.context);
   assert.equal(kill.mock.callCount(), 1);
-  setSource(db.context, SUCCESSOR.address);
+  setSource(db.context, SUCCESSOR);
   assert.equal(kill.mock.callCount(), 2);
 });
 

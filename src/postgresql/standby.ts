@@ -2,9 +2,8 @@
 
 import { uptime } from 'node:os';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { formatState, NO_SERVER, SCORES } from '../core/postgresql/attributes.ts';
+import { formatState, NO_SERVER, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
-  type Address,
   type Course,
   chooseCourse,
   findPrimary,
@@ -35,11 +34,13 @@ import {
   stopServer,
 } from './server.ts';
 import { formatSource, writeSettings } from './settings.ts';
+import { findPatienceMs } from './silence.ts';
+import { chooseSlot, dropFormerSlots, reportSlotCopies } from './slot-copies.ts';
+import { hasStalled, recordStall, testDisk } from './stalled-wal.ts';
+import { MAX_LAG_BYTES } from './standby-choice.ts';
 import { findBareBackup, findStoredPosition } from './stored-wal.ts';
 import { publishConsumers, rememberArchiver, tendBacklog } from './wal-consumers.ts';
 
-/** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
-export const MAX_LAG_BYTES = 16 * MEGABYTE;
 /** A recovery that stays in one WAL file for this time cannot get the next one. */
 const STUCK_SECONDS = 120;
 
@@ -78,7 +79,7 @@ function observeServer(context: Context, reading: Reading): Observation {
       },
     };
   }
-  let facts = readServerFacts(instance);
+  let facts = readServerFacts(instance, findPatienceMs(context));
   // A recovery at its end wakes each second to look for WAL.
   if (!facts.isStreaming && [null, 'RestoreCommand'].includes(facts.recoveryWait))
     facts = readServerFacts(instance);
@@ -95,6 +96,7 @@ function observeServer(context: Context, reading: Reading): Observation {
       isAtEnd,
       hasRoom: !isDiskFull(instance),
       isDelayed: facts.isDelayed,
+      slotCopies: reportSlotCopies(facts),
     },
     facts,
   };
@@ -122,9 +124,11 @@ export function withReceivedWal({ instance }: Context, view: View, facts: Server
   return { ...view.local, position: { ...facts.position, lsn: facts.flushed } };
 }
 
-export function setSource(context: Context, source: Address | undefined, facts?: ServerFacts): void {
+export function setSource(context: Context, primary: Report | undefined, facts?: ServerFacts): void {
+  const source = primary?.address;
+  const slot = primary && chooseSlot(context, primary, facts);
   const wanted = source === undefined ? '' : formatSource(context.instance, source, context.node);
-  if (writeSettings(context, { source }) || (facts?.source ?? wanted) !== wanted)
+  if (writeSettings(context, { source, slot }) || (facts?.source ?? wanted) !== wanted)
     reloadServer(context.instance);
 }
 
@@ -138,15 +142,16 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const primary = course.kind === 'follow' ? course.primary : undefined;
   // A primary that shuts down still sends its last WAL.
   const keepsSource = course.kind === 'wait' && facts?.isStreaming;
-  if (['starting', 'standby'].includes(local.state) && !keepsSource)
-    setSource(context, primary?.address, facts);
+  if (['starting', 'standby'].includes(local.state) && !keepsSource) setSource(context, primary, facts);
   const received = moveMark(
     context,
     withReceivedWal(context, { ...reading, local }, facts),
     facts && primary?.mark,
   );
   const view = { ...reading, local: received };
-  const report = { ...local, mark: received.mark, backlog: reportBacklog(instance) };
+  if (facts !== undefined) recordStall(context, facts);
+  const survivedStall = await testDisk(context, reading, primary);
+  const report = { ...local, mark: received.mark, backlog: reportBacklog(instance), survivedStall };
   await attempt(() => rememberArchiver(instance, primary, reading.peers));
   await attempt(() => rememberTaken(instance, [local, ...reading.peers]));
   await publishConsumers(context, reading, { asFollower: primary && facts });
@@ -161,7 +166,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const needsWal = facts !== undefined && !facts.isStreaming && facts.recoveryWait !== 'RecoveryApplyDelay';
   if (primary === undefined || !needsWal) run.update({ disconnection: undefined });
   else if (mayRepair) tryConnection(context, primary);
-  const { score, state } = judge(context, view, course, facts);
+  const { score, state } = withStall(context, facts, judge(context, view, course, facts));
   await cluster.publish({ report, kept: findNewestKept(instance), score, state });
   logDecision(context, 'state', state);
   const history = findPrimary(view)?.position;
@@ -169,15 +174,9 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
     await attempt(() => tendBacklog(context, history, { isFinal: course.kind === 'follow' }));
   if (facts === undefined) return false;
   deleteSideFiles(instance, 'rewound');
-  if (facts.isStreaming) {
-    run.update({ attempts: undefined });
-    await attempt(() => saveRole(instance, { primary_conninfo: facts.source }));
-    // Another node has got the promotion that the person has decided.
-    deleteSideFiles(instance, 'free-timeline');
-    if (facts.position.timeline.id === primary?.position.timeline.id)
-      deleteSideFiles(instance, 'outside-run');
-  }
+  if (facts.isStreaming) await recordStreaming(context, facts, primary);
   dropCopySlots(instance, facts, []);
+  await attempt(() => dropFormerSlots(context, facts, primary));
   if (mayRepair && hasOutgrownLimits(context, facts) && (await cluster.isManaged())) {
     // The next monitor starts it with the values of the primary.
     run.update({ expectsServer: false });
@@ -187,6 +186,29 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   return course.kind === 'follow' && facts.isStreaming;
 }
 
+async function recordStreaming(
+  { instance, run }: Context,
+  facts: ServerFacts,
+  primary: Report | undefined,
+): Promise<void> {
+  run.update({ attempts: undefined });
+  await attempt(() => saveRole(instance, { primary_conninfo: facts.source }));
+  // Another node has got the promotion that the person has decided.
+  deleteSideFiles(instance, 'free-timeline');
+  if (facts.position.timeline.id === primary?.position?.timeline.id) deleteSideFiles(instance, 'outside-run');
+}
+
+interface Judgement {
+  readonly score: string;
+  readonly state: string;
+}
+
+/** A stalled standby only warns. It keeps its score, because no other node may be able to take over. */
+const withStall = (context: Context, facts: ServerFacts | undefined, judgement: Judgement): Judgement =>
+  facts !== undefined && hasStalled(context)
+    ? { ...judgement, state: formatState('hindered', WAL_STALLED) }
+    : judgement;
+
 /** A standby pauses for ever when its primary raises a setting such as `max_connections`. */
 const hasOutgrownLimits = ({ instance }: Context, { recoveryWait }: ServerFacts): boolean =>
   recoveryWait === 'RecoveryPause' &&
@@ -194,12 +216,7 @@ const hasOutgrownLimits = ({ instance }: Context, { recoveryWait }: ServerFacts)
     ([name, value]) => Number(query(instance, `SHOW ${name}`)) < value,
   );
 
-function judge(
-  context: Context,
-  view: View,
-  course: Course,
-  facts: ServerFacts | undefined,
-): { score: string; state: string } {
+function judge(context: Context, view: View, course: Course, facts: ServerFacts | undefined): Judgement {
   const { record, local } = view;
   const { never } = SCORES;
   if (course.kind === 'conflict') return { score: never, state: formatState('conflict', course.reason) };

@@ -4,6 +4,7 @@ import { CibDraft } from '../core/injection/cib-draft.ts';
 import { nameAttributes, SCORES } from '../core/postgresql/attributes.ts';
 import { findPlaces } from '../core/rehearsal/pins.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, type XmlElement } from '../core/xml/element.ts';
 import { hostTime } from '../system/clock.ts';
 
@@ -16,6 +17,11 @@ interface Succession {
 /** A standby, a failure or a ban by a command does not count: the copy returns after it. */
 export const listCopyNodes = (cib: XmlElement, resource: string): readonly string[] =>
   (findPlaces(schedule({ cib, ...hostTime() }).cluster).get(resource) ?? []).map(({ name }) => name);
+
+export function isFencingOn(cib: XmlElement): boolean {
+  const { fencingEnabled, haveFencing } = readClusterStatus({ cib, ...hostTime() }).options;
+  return fencingEnabled && haveFencing;
+}
 
 /** Schedules with the scores of a failover in which only `standby` is in the record. */
 export function wouldPromote(cib: XmlElement, { resource, primary, standby }: Succession): boolean {

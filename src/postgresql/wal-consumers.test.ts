@@ -12,6 +12,8 @@ const FACTS = {
   archiveMode: 'on',
   failedFile: null,
   logicalSlots: ['feed'],
+  failoverSlots: [],
+  standbySlots: [],
 } as Partial<ServerFacts> as ServerFacts;
 
 const beside = (peers: readonly Report[]) => ({

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive } from '../core/postgresql/archive.ts';
 import type { PlacedReport, Report, View } from '../core/postgresql/decision.ts';
+import { formatHeldSlots } from '../core/postgresql/logical-slots.ts';
 import { listTimelines, type Position } from '../core/postgresql/position.ts';
 import { beginArchiving, isArchiving } from './background.ts';
 import { dropUnarchived, listUnarchived, readBacklog, recordHole, returnToServer } from './backlog.ts';
@@ -22,6 +23,8 @@ import { findRivalTimeline } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
 import { attempt, log } from './log.ts';
 import { type IdleSlot, isCopySlot, type ServerFacts } from './queries.ts';
+import { listSupersededSlots } from './slot-copies.ts';
+import { listHeldSlots } from './slot-offer.ts';
 
 const STALL_SECONDS = 60;
 
@@ -190,6 +193,16 @@ interface Servers {
   readonly asFollower?: ServerFacts | undefined;
 }
 
+/** The agent or the synchronization takes care of all others. */
+function listStraySlots(facts: ServerFacts, primary: Report | undefined): readonly IdleSlot[] {
+  const copies = facts.failoverSlots.filter(({ isCopy }) => isCopy);
+  const tended = [
+    ...[...copies, ...facts.standbySlots].map(({ name }) => name),
+    ...listSupersededSlots(facts, primary),
+  ];
+  return facts.idleSlots.filter(slot => !isCopySlot(slot) && !tended.includes(slot.name));
+}
+
 /** The names are stored, because a repair deletes the slots. */
 function describeSlots(
   instance: Instance,
@@ -202,8 +215,8 @@ function describeSlots(
     asPrimary?.logicalSlots ?? stored.filter(name => !successor?.logicalSlots?.includes(name))
   ).join(', ');
   updateSideFile(instance, 'logical-slots', names);
-  if (asPrimary !== undefined) return names === '' ? undefined : `held: ${names}`;
-  const texts = (asFollower?.idleSlots ?? []).filter(slot => !isCopySlot(slot)).map(describeIdleSlot);
+  if (asPrimary !== undefined) return formatHeldSlots(listHeldSlots(asPrimary, peers));
+  const texts = asFollower === undefined ? [] : listStraySlots(asFollower, successor).map(describeIdleSlot);
   const remedy = `create them there, or delete ${getSidePath(instance, 'logical-slots')}`;
   if (successor !== undefined && names !== '')
     texts.unshift(`the primary ${successor.node} lacks its logical slots ${names}; ${remedy}`);

@@ -14,7 +14,7 @@ import { findUsualKeepBytes } from './settings.ts';
 import { findFlushed } from './standby-choice.ts';
 
 /** Without a change of the configuration, a node that only votes costs a monitor no run of the scheduler. */
-async function listAllowedNodes({ run, cluster }: Context): Promise<readonly string[]> {
+export async function listAllowedNodes({ run, cluster }: Context): Promise<readonly string[]> {
   const epoch = await cluster.readEpoch();
   const last = run.state?.allowed;
   if (last !== undefined && last.epoch === epoch) return last.nodes;

@@ -39,7 +39,12 @@ export const REQUIRES_POSTGRESQL = {
   skip: !existsSync(join(BINDIR, 'postgres')) && 'PostgreSQL is not installed',
 };
 
-async function findFreePort(): Promise<number> {
+export const REQUIRES_POSTGRESQL_17 = {
+  skip:
+    !existsSync(join(BINDIR, 'pg_createsubscriber')) && 'POSTGRESQL_BINDIR names no PostgreSQL 17 or newer',
+};
+
+export async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

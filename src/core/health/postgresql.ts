@@ -10,6 +10,7 @@ import {
   NO_SERVER,
   nameAttributes,
   parseState,
+  WAL_STALLED,
 } from '../postgresql/attributes.ts';
 import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
 import { findRecord, listRecordedNodes, readRecord } from '../postgresql/record.ts';
@@ -125,6 +126,15 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
 function judgeRunningCopy(id: string, node: string, state: string): Judgement {
   const { condition, details } = parseState(state);
   const text = `${id} on ${node} is ${condition === 'standby' ? 'a' : 'the'} ${state}`;
+  if (details === WAL_STALLED)
+    return {
+      severity: 'failed',
+      cause: WAITING_COMMITS,
+      text: `${id} on ${node} cannot commit: ${details}`,
+      details: 'After a minute, the synchronous standby takes over if its own disk answers.',
+      weakness: { id: `commits ${id}`, text: `${id} is down for writes: ${details}`, subjects: [id] },
+    };
+
   // A standby that stays behind or away has no promotion score, which is a problem of its own.
   if (details !== COMMITS_WAIT) return { severity: 'attention', cause: 'replication', text, ...PASSING };
 

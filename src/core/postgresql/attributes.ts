@@ -52,6 +52,9 @@ type Condition =
 /** The details of a strict primary without a standby. */
 export const COMMITS_WAIT = 'commits wait for a standby';
 
+/** The details of a primary, or of a `hindered` standby, whose WAL stands still. */
+export const WAL_STALLED = 'the disk of its WAL does not answer';
+
 /** The begin of the details of a standby that gets no WAL from its primary. */
 export const NOT_CONNECTED = 'not connected to';
 

@@ -59,12 +59,29 @@ export interface Report {
   readonly backlog?: BacklogReport | undefined;
   /** The logical slots of a primary. */
   readonly logicalSlots?: readonly string[];
+  /** Identifies the stall of a primary whose WAL has stood still for 15 s. */
+  readonly stall?: string | undefined;
+  /** During this stall of its primary, the standby has just synced a file on its own disk of the WAL. */
+  readonly survivedStall?: string | undefined;
+  /** A primary with slots that follow a failover. */
+  readonly slotOffer?: SlotOffer | undefined;
+  /** The copies that a standby has of such slots. Only a ready one is of use after its promotion. */
+  readonly slotCopies?: readonly { readonly name: string; readonly isReady: boolean }[] | undefined;
   /** An unlogged table of a primary has pages. */
   readonly mayHaveUnloggedRows?: boolean | undefined;
   /** The place of the error, if a primary cannot reload its settings. */
   readonly settingsError?: string | undefined;
   /** The address at which the standbys connect to a primary. */
   readonly address?: Address;
+}
+
+export interface SlotOffer {
+  /** The nodes whose physical slot exists. */
+  readonly streamers: readonly string[];
+  /** Those of them that copy the logical slots. */
+  readonly copiers: readonly string[];
+  /** The logical slots that the primary has got as copies, before its promotion. */
+  readonly inherited: readonly string[];
 }
 
 /** A base backup without its WAL, as a backup tool restores it. */

@@ -18,7 +18,9 @@ export function listSettingWarnings(copy: Audited): readonly string[] {
   const { hasSlotName, logsIntoData, misreadLines = [] } = copy.audit ?? {};
   return [
     ...describeRefusedRules(copy),
-    ...(hasSlotName ? ['primary_slot_name has no effect, because the standbys use no slots; delete it'] : []),
+    ...(hasSlotName
+      ? ['primary_slot_name has no effect, because the agent chooses the slots of the standbys; delete it']
+      : []),
     ...(logsIntoData
       ? [
           'log_directory is inside the data folder, so a rewind after a crash replaces the log of that crash; name a folder outside of it',

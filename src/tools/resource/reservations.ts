@@ -60,7 +60,7 @@ function findServiceFlaw(status: ClusterStatus, resource: ResourceStatus): strin
     [...listCutOffAddresses(status)].some(address => getServiceId(address) === id)
   )
     return 'out of reach of its clients';
-  return listStalledDatabases(status).includes(id) ? 'for reads only: commits wait for a standby' : undefined;
+  return listStalledDatabases(status).includes(id) ? 'for reads only: commits wait' : undefined;
 }
 
 /** Continues "is not running". */

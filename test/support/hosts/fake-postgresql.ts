@@ -191,6 +191,8 @@ export class FakeDatabase {
       senders: [],
       idleSlots: [],
       logicalSlots: [],
+      failoverSlots: [],
+      standbySlots: [],
       standbyNames: '',
       source: '',
       pageBytes: 100,
