@@ -96,7 +96,11 @@ async function awaitTrial(client: ProcedureClient, trial: Trial): Promise<true |
   }
 }
 
-async function readReport(client: ProcedureClient, server: string, node: string): Promise<Partial<Report>> {
+export async function readReport(
+  client: ProcedureClient,
+  server: string,
+  node: string,
+): Promise<Partial<Report>> {
   const name = nameAttributes(server).report;
   const reply = await client.request({ kind: 'attribute', operation: 'query', name, node: nodeName(node) });
   const [entry] = (reply.ok && reply.output?.children) || [];

@@ -9,6 +9,7 @@ import { listRecordedNodes } from '../core/postgresql/record.ts';
 import { endArchiving, endRepair, isArchiving, isRepairing } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
+import { applyClusterSettings, inspectClusterSettings } from './cluster-file.ts';
 import type { Context, Occasion } from './context.ts';
 import {
   findFullFolder,
@@ -100,7 +101,12 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
         score: SCORES.never,
         state: run.read('progress') ?? formatState('repairing'),
       });
-    } else isSettled = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
+    } else {
+      if (occasion.mayRepair) await attempt(() => applyClusterSettings(context));
+      isSettled = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
+      if (occasion.mayRepair) await attempt(() => inspectClusterSettings(context));
+      await cluster.publish({ refusedSettings: run.state?.settings?.refusal });
+    }
     run.update({ silentSince: undefined });
     return isSettled;
   } catch (error) {
@@ -132,6 +138,7 @@ async function launch(context: Context): Promise<void> {
     await attempt(() => setAsideUnarchived(instance));
   if (!hasUsableData(instance) || hasRecoverySignal(instance)) return run.update({ expectsServer: false });
   await attempt(() => rememberData(instance));
+  await attempt(() => applyClusterSettings(context));
   const control = readControl(instance);
   const reading = await cluster.read();
   const isManual = findManualWork(instance, control.position) !== undefined;

@@ -3,6 +3,7 @@ import type { Connection } from '../client/connection.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { nameAttributes } from '../core/postgresql/attributes.ts';
+import { type ClusterSettings, readClusterSettings } from '../core/postgresql/cluster-settings.ts';
 import type { Report, View } from '../core/postgresql/decision.ts';
 import { createRecordWrite, type DatabaseRecord, readRecord } from '../core/postgresql/record.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
@@ -20,6 +21,7 @@ interface Publication {
   readonly archive?: string | undefined;
   readonly archiver?: string | undefined;
   readonly slots?: string | undefined;
+  readonly refusedSettings?: string | undefined;
 }
 
 interface ClusterOptions {
@@ -111,6 +113,13 @@ export class Cluster {
     return true;
   }
 
+  /** Nothing if the configuration has no such resource. */
+  async readSettings(): Promise<ClusterSettings | undefined> {
+    const xpath = `/cib/configuration/resources/clone/primitive[@id="${this.#options.resource}"]`;
+    const primitive = await this.#query({ kind: 'cib', operation: 'query', xpath });
+    return primitive?.name === 'primitive' ? readClusterSettings(primitive) : undefined;
+  }
+
   /** Whether the cluster answers a failed stop by fencing. */
   async hasFencing(): Promise<boolean> {
     const cib = await this.readCib();
@@ -151,7 +160,16 @@ export class Cluster {
   /** Sends the values that have changed. The score is last, because it can cause a promotion. */
   async publish(publication: Publication): Promise<void> {
     const names = nameAttributes(this.#options.resource);
-    for (const key of ['report', 'state', 'kept', 'archive', 'archiver', 'slots', 'score'] as const) {
+    for (const key of [
+      'report',
+      'state',
+      'kept',
+      'archive',
+      'archiver',
+      'slots',
+      'refusedSettings',
+      'score',
+    ] as const) {
       const name = names[key];
       const value = key === 'report' ? JSON.stringify(publication.report) : publication[key];
       if (!(key in publication) || (this.#published !== undefined && this.#published.get(name) === value))

@@ -14,6 +14,7 @@ import { formatRecord } from '../core/postgresql/record.ts';
 import { readProcess } from '../system/process-table.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
+import { reportClusterSettings } from './cluster-file.ts';
 import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
@@ -145,6 +146,7 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
     logicalSlots: facts.logicalSlots,
     mayHaveUnloggedRows: context.run.state?.unlogged?.mayHaveRows,
     stall: nameStall(context),
+    settings: reportClusterSettings(context),
     settingsError: facts.settingsError ?? undefined,
     address: { host: findOwnAddress(context), port },
   };

@@ -1,6 +1,7 @@
 /** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
 import { existsSync, mkdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SettingsReport } from '../core/postgresql/cluster-settings.ts';
 import { replaceFileSync } from '../system/replace-file.ts';
 import { runAsRoot } from './account.ts';
 import { readText } from './files.ts';
@@ -64,6 +65,8 @@ interface RunState {
   readonly walRaiseBytes?: number | undefined;
   /** The logical slots of a primary send no change that one of these physical slots has not confirmed. */
   readonly awaitedSlots?: readonly string[];
+  /** The settings of the CIB, and the time before which they are not tested or inspected again. */
+  readonly settings?: SettingsReport & { readonly until: number };
   /** The last look at the files of the unlogged tables. */
   readonly unlogged?: { readonly mayHaveRows: boolean; readonly until: number };
   /** The last decision of each topic. */
@@ -74,7 +77,7 @@ interface RunState {
     | undefined;
 }
 
-type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp' | 'archive-problem';
+type RunFile = 'state' | 'postgresql.conf' | 'candidate.conf' | 'progress' | 'stamp' | 'archive-problem';
 
 export class RunFolder {
   readonly path: string;

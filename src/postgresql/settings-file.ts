@@ -18,8 +18,10 @@ export function readSettingsFile(path: string, visited = new Set<string>()): rea
     const value = quoted?.replace(/['\\](.)/g, (_, letter) => (letter === 'n' ? '\n' : letter)) ?? bare;
     if (!/^include(?:_if_exists|_dir)?$/i.test(name)) return [[name, value]];
     const target = resolve(dirname(path), value);
-    const files = /_dir$/i.test(name) ? listIncludedFiles(target) : [target];
-    return files.flatMap(file => readSettingsFile(file, visited));
+    if (!/_dir$/i.test(name)) return readSettingsFile(target, visited);
+
+    visited.add(target);
+    return listIncludedFiles(target).flatMap(file => readSettingsFile(file, visited));
   });
 }
 

@@ -15,6 +15,7 @@ import { readProcessFile } from '../system/process-table.ts';
 import { beginRepair } from './background.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
+import { reportClusterSettings } from './cluster-file.ts';
 import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { describeDisconnection, tryConnection } from './disconnection.ts';
@@ -151,7 +152,13 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const view = { ...reading, local: received };
   if (facts !== undefined) recordStall(context, facts);
   const survivedStall = await testDisk(context, reading, primary);
-  const report = { ...local, mark: received.mark, backlog: reportBacklog(instance), survivedStall };
+  const report = {
+    ...local,
+    mark: received.mark,
+    backlog: reportBacklog(instance),
+    survivedStall,
+    settings: reportClusterSettings(context),
+  };
   await attempt(() => rememberArchiver(instance, primary, reading.peers));
   await attempt(() => rememberTaken(instance, [local, ...reading.peers]));
   await publishConsumers(context, reading, { asFollower: primary && facts });

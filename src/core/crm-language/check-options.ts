@@ -7,6 +7,7 @@ import { ACCEPTANCE_OPTIONS, ACCEPTANCE_PREFIX, parseReason } from '../model/opt
 import type { OptionDefinition } from '../model/options/definition.ts';
 import { findOption, isValidOptionValue, OPTIONS } from '../model/options/registry.ts';
 import { CHECK_OPTION_NAMES } from '../model/url-check.ts';
+import { findNameProblem, SETTING_PREFIX } from '../postgresql/cluster-settings.ts';
 import { attribute, attributePairs, childrenNamed, walk, type XmlElement } from '../xml/element.ts';
 import type { Finding } from './check-references.ts';
 import { type CrmObject, DEFAULT_SET_IDS, isResource } from './objects.ts';
@@ -69,6 +70,8 @@ function checkAttributeSet(set: XmlElement, scope: keyof typeof TERMS): readonly
     const [name, value] = [attribute(nvpair, 'name'), attribute(nvpair, 'value')];
     if (name === undefined || UNLISTED_NAMES[scope].includes(name)) return [];
     if (scope === 'resource' && name.startsWith(ACCEPTANCE_PREFIX)) return checkAcceptance(name, value);
+    if (scope === 'resource' && name.startsWith(SETTING_PREFIX))
+      return findNameProblem(name.slice(SETTING_PREFIX.length).toLowerCase()) ?? [];
     // `check-url-checks.ts` examines these.
     if (scope === 'resource' && CHECK_OPTION_NAMES.includes(name)) return [];
     const option = findOption(scope, name);

@@ -38,7 +38,13 @@ const listCopies = (instances: readonly ResourceStatus[]) =>
       const names = nameAttributes(getDisplayId(instance));
       return instance.activeOn.flatMap(({ name, online, attributes }) => {
         const state = attributes.get(names.state);
-        return online && state !== undefined ? { node: name, state, kept: attributes.get(names.kept) } : [];
+        if (!online || state === undefined) return [];
+        return {
+          node: name,
+          state,
+          kept: attributes.get(names.kept),
+          refusal: attributes.get(names.refusedSettings),
+        };
       });
     })
     .sort((left, right) => (left.node < right.node ? -1 : 1));
@@ -148,6 +154,13 @@ const noteKeptFolder = (id: string, node: string, kept: string): Judgement => ({
   details: 'Delete that folder if you miss no data.',
 });
 
+const judgeRefusedSettings = (id: string, node: string, reason: string): Judgement => ({
+  severity: 'attention',
+  cause: 'settings',
+  text: `${id} on ${node} keeps its former settings: ${reason}`,
+  details: `Correct the setting with "crm service set ${id} NAME=VALUE", or take it back with "crm configure undo".`,
+});
+
 export const adviseOnFork = (id: string): string =>
   `"crm resource restart ${id}" or a switchover begins a newer timeline. Then take a new backup.`;
 
@@ -240,10 +253,12 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
     const { archive, archiver, slots } = nameAttributes(server);
     const standby = findRecord(status, server)?.standby;
     const copies = listCopies(instances);
-    const ofCopies = copies.flatMap(({ node, state, kept }) =>
-      [judgeState(id, node, state), kept === undefined ? undefined : noteKeptFolder(id, node, kept)].map(
-        judgement => judgement && { ...judgement, nodes: [node] },
-      ),
+    const ofCopies = copies.flatMap(({ node, state, kept, refusal }) =>
+      [
+        judgeState(id, node, state),
+        refusal === undefined ? undefined : judgeRefusedSettings(id, node, refusal),
+        kept === undefined ? undefined : noteKeptFolder(id, node, kept),
+      ].map(judgement => judgement && { ...judgement, nodes: [node] }),
     );
     const ofWal = status.nodes
       .filter(({ online }) => online)

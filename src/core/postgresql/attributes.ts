@@ -17,6 +17,8 @@ export const nameAttributes = (resource: string) => ({
   archiver: `${resource}-wal-archiver`,
   /** Logical slots: `held` by a primary, with their names, or `left` on a standby, with details. */
   slots: `${resource}-wal-slots`,
+  /** Why the copy has refused the settings in the CIB. */
+  refusedSettings: `${resource}-refused-settings`,
   /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
   report: `${resource}-report`,
 });

@@ -13,6 +13,7 @@
 import { assert } from '../base/assert.ts';
 import { type Failure, failWith } from '../base/failure.ts';
 import { BY_HAND, LACKS_COMMITS } from './attributes.ts';
+import type { SettingsReport } from './cluster-settings.ts';
 import {
   findFork,
   hasAmbiguousTimeline,
@@ -59,6 +60,8 @@ export interface Report {
   readonly backlog?: BacklogReport | undefined;
   /** The logical slots of a primary. */
   readonly logicalSlots?: readonly string[];
+  /** Absent if the database has had no settings in the CIB since the start of this copy. */
+  readonly settings?: SettingsReport | undefined;
   /** Identifies the stall of a primary whose WAL has stood still for 15 s. */
   readonly stall?: string | undefined;
   /** During this stall of its primary, the standby has just synced a file on its own disk of the WAL. */

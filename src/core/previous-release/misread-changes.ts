@@ -1,6 +1,7 @@
 /** The changes of the configuration that a node of 0.8.0 would get wrong, and the nodes that have that release. */
 import { findLimit, LIMIT_ROLE } from '../cib/access/permissions.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../xml/element.ts';
+import { listIgnoredSettings } from './postgresql-settings.ts';
 
 export interface MisreadChange {
   readonly object: string;
@@ -12,7 +13,7 @@ export interface MisreadChange {
 export function listMisreadChanges(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
   const addsLimit = findLimit(before) === undefined && findLimit(after) !== undefined;
   const mistake = 'would ignore this role, so each member of haclient would keep all rights there';
-  return addsLimit ? [{ object: LIMIT_ROLE, mistake }] : [];
+  return [...(addsLimit ? [{ object: LIMIT_ROLE, mistake }] : []), ...listIgnoredSettings(before, after)];
 }
 
 /** `BOOT/PROCESS`, without the protocol. A node of Pacemaker has no incarnation. */

@@ -56,5 +56,16 @@ With the id of a watch or a gate, it removes only that, and the rules that follo
           : (await import('./remove-service.ts')).removeService(session, id),
       complete: completeService,
     },
+    set: {
+      usage: 'SERVICE NAME=VALUE …',
+      summary: 'change settings of a replicated PostgreSQL on all nodes, without a restart of its primary',
+      hasPlan: true,
+      disturbsProcedures: true,
+      help: `NAME= deletes a setting. A node that is offline gets it at its start. A value that a node refuses is taken back.
+If a value needs a restart, the synchronous standby is restarted at once, and the value is taken back if that fails.`,
+      run: async (session, { words: [, ...words] }) =>
+        (await import('../postgresql/set-settings.ts')).setSettings(session, words),
+      complete: completeService,
+    },
   },
 };

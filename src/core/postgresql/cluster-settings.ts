@@ -1,0 +1,46 @@
+/**
+ * The settings of PostgreSQL for all nodes: meta attributes of the primitive, such as `setting-work_mem`.
+ * No digest of an operation has a meta attribute, so a change restarts nothing.
+ */
+import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
+
+export const SETTING_PREFIX = 'setting-';
+
+/** The values by their names, which are in lower case and sorted. */
+export type ClusterSettings = Readonly<Record<string, string>>;
+
+export function readClusterSettings(primitive: XmlElement): ClusterSettings {
+  const pairs = childrenNamed(primitive, 'meta_attributes')
+    .flatMap(set => childrenNamed(set, 'nvpair'))
+    .map(pair => ({ name: attribute(pair, 'name') ?? '', value: attribute(pair, 'value') ?? '' }))
+    .filter(({ name }) => name.startsWith(SETTING_PREFIX))
+    .map(({ name, value }) => [name.slice(SETTING_PREFIX.length).toLowerCase(), value] as const);
+  return Object.fromEntries(pairs.toSorted(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+/** The agent sets these by the role of its copy, or finds its files by them. */
+const OWN_NAMES =
+  /^(?:synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|primary_conninfo|primary_slot_name|hot_standby|wal_log_hints|restart_after_crash|restore_command|recovery_target\w*|data_directory|config_file)$/;
+
+/** The reason for which no server needs to be asked. */
+export function findNameProblem(name: string): string | undefined {
+  if (!/^[a-z_]\w*(?:\.[a-z_]\w*)?$/.test(name) || /^include(?:_dir|_if_exists)?$/.test(name))
+    return `"${name}" is no name of a setting`;
+  return OWN_NAMES.test(name) ? `${name} belongs to the agent` : undefined;
+}
+
+/** What a copy has made of the settings. */
+export interface SettingsReport {
+  /** Identifies the settings of the CIB that this report is about. */
+  readonly digest: string;
+  /** The copy has kept its former file for this reason. */
+  readonly refusal?: string | undefined;
+  /** Absent until a running server has been asked. */
+  readonly effect?:
+    | {
+        readonly awaitsRestart: readonly string[];
+        /** The files that give these settings another value. */
+        readonly overridden: Readonly<Record<string, string>>;
+      }
+    | undefined;
+}
