@@ -6,7 +6,7 @@ import { OCF } from '../core/model/operation-status.ts';
 import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { chooseCourse } from '../core/postgresql/decision.ts';
 import { listRecordedNodes } from '../core/postgresql/record.ts';
-import { endArchiving, endRepair, isArchiving, isRepairing } from './background.ts';
+import { endArchiving, endRepair, isArchiving, isRepairing, withFailedRepair } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { applyClusterSettings, inspectClusterSettings } from './cluster-file.ts';
@@ -99,7 +99,7 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
       await cluster.publish({
         report,
         score: SCORES.never,
-        state: run.read('progress') ?? formatState('repairing'),
+        state: withFailedRepair(context, run.read('progress') ?? formatState('repairing')),
       });
     } else {
       if (occasion.mayRepair) await attempt(() => applyClusterSettings(context));

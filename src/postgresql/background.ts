@@ -1,9 +1,10 @@
 /** A repair or the archiving of a backlog can take hours, so each runs in a session of its own, outside of all actions and their timeouts. */
 import { spawn } from 'node:child_process';
+import { statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { assert } from '../core/base/assert.ts';
-import { formatState } from '../core/postgresql/attributes.ts';
+import { AFTER_FAILED_REPAIR, formatState, parseState } from '../core/postgresql/attributes.ts';
 import type { Repair } from '../core/postgresql/decision.ts';
 import type { Position } from '../core/postgresql/position.ts';
 import { listProcesses, readProcess, sendSignal } from '../system/process-table.ts';
@@ -11,7 +12,7 @@ import { findProjectFolder } from '../system/project-folder.ts';
 import { runAsRoot } from './account.ts';
 import type { ArchivingJob } from './archiving.ts';
 import type { Context } from './context.ts';
-import { readSideFile } from './data-folder.ts';
+import { getSidePath, readSideFile } from './data-folder.ts';
 import { waitUntil } from './programs.ts';
 import type { Leader } from './run-state.ts';
 import { killAll } from './server.ts';
@@ -48,21 +49,34 @@ export async function beginRepair(context: Context, repair: Repair): Promise<voi
   const { instance, run, node } = context;
   assert(run.state?.generation === undefined, 'a primary is never repaired');
   assert(repair.primary.node !== node, 'a copy is repaired from another node');
-  // A new decision of a person ends the pause.
-  const decision = readSideFile(instance, 'replace');
+  // A new decision of a person ends the pause, and so does a run of the set-up, which stores the password.
+  const password = statSync(getSidePath(instance, 'pgpass'), { throwIfNoEntry: false });
+  const replace = readSideFile(instance, 'replace');
+  const decision = password === undefined ? replace : `${password.mtimeMs} ${replace}`;
   const last = run.state?.attempts;
   const { count, next } = last !== undefined && last.decision === decision ? last : { count: 0, next: 0 };
   if (uptime() < next) return;
   await endArchiving(context);
+  const hasFailed =
+    last !== undefined && (last.hasFailed || parseState(run.read('progress') ?? '').condition === 'hindered');
   run.write('progress', formatState('repairing', `${repair.kind} from ${repair.primary.node}`));
   const attempts = {
     decision,
+    hasFailed,
     count: count + 1,
     next: uptime() + Math.min(FIRST_PAUSE_SECONDS * 2 ** count, MAX_PAUSE_SECONDS),
   };
   await beginJob('repair', { instance, node, repair, runFolder: run.path }, leader =>
     run.update({ expectsServer: false, repair: leader, attempts }),
   );
+}
+
+/** A further attempt is no end of the trouble: only a copy that streams is. */
+export function withFailedRepair({ run }: Context, state: string): string {
+  const { condition, details } = parseState(state);
+  const hasOwnReason = ['hindered', 'waiting', 'conflict'].includes(condition);
+  if (!run.state?.attempts?.hasFailed || hasOwnReason) return state;
+  return `${state}${details === '' ? ':' : ';'} ${AFTER_FAILED_REPAIR}`;
 }
 
 /** Does nothing during the pause after the last attempt. */

@@ -22,6 +22,7 @@ interface Publication {
   readonly archiver?: string | undefined;
   readonly slots?: string | undefined;
   readonly refusedSettings?: string | undefined;
+  readonly connections?: string | undefined;
 }
 
 interface ClusterOptions {
@@ -168,6 +169,7 @@ export class Cluster {
       'archiver',
       'slots',
       'refusedSettings',
+      'connections',
       'score',
     ] as const) {
       const name = names[key];

@@ -15,6 +15,7 @@ import { readProcess } from '../system/process-table.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { reportClusterSettings } from './cluster-file.ts';
+import { watchConnections } from './connections.ts';
 import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
@@ -246,7 +247,10 @@ async function tendSurroundings(
     copying.map(({ node }) => node),
   );
 
-  await cluster.publish({ state: formatState('primary', describeCommits(context, reading)) });
+  await cluster.publish({
+    state: formatState('primary', describeCommits(context, reading)),
+    connections: watchConnections(context, facts),
+  });
 
   if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
   if (mayRepair) await attempt(() => lookForUnloggedRows(context));

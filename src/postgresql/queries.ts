@@ -121,6 +121,9 @@ export interface ServerFacts {
   readonly recoveryWait: string | null;
   /** A process writes or syncs WAL, or waits for one that does. */
   readonly waitsForWal: boolean;
+  readonly clientCount: number;
+  /** Without the connections that are reserved for superusers and other roles. */
+  readonly clientLimit: number;
   readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
   readonly senders: readonly Sender[];
   readonly idleSlots: readonly IdleSlot[];
@@ -164,6 +167,9 @@ const FACTS = `SELECT jsonb_build_object(
   'received', coalesce(pg_last_wal_receive_lsn() - '0/0', 0),
   'recoveryWait', (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'),
   'waitsForWal', EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE lower(wait_event) IN ('walwrite', 'walsync', 'walinitwrite', 'walinitsync')),
+  'clientCount', (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend'),
+  'clientLimit', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+    - coalesce(current_setting('reserved_connections', true)::int, 0),
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
   'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'state', state,
     'flushed', flush_lsn - '0/0', 'isSynchronous', sync_priority > 0) FROM pg_stat_get_wal_senders()),

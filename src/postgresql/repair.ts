@@ -13,6 +13,7 @@ import {
   markDone,
   readControl,
 } from './data-folder.ts';
+import { explainLoginError } from './disconnection.ts';
 import { continueExchange } from './exchange.ts';
 import { moveDurably } from './files.ts';
 import { keepWal } from './kept-folders.ts';
@@ -54,7 +55,7 @@ export async function performRepair(job: RepairJob): Promise<void> {
     deleteOwnFiles(instance);
     log(instance, `the repair from ${repair.primary.node} is complete`);
   } catch (error) {
-    const text = `the repair from ${repair.primary.node} has failed: ${describeError(error)}`;
+    const text = `the repair from ${repair.primary.node} has failed: ${explainLoginError(instance, describeError(error))}`;
     new RunFolder(job.runFolder).write('progress', formatState('hindered', text));
     log(instance, text);
   }

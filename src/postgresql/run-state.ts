@@ -38,6 +38,8 @@ interface RunState {
         readonly isFatal?: boolean;
       }
     | undefined;
+  /** Since when the server has had no connection for a further client. */
+  readonly fullSince?: number | undefined;
   /** The last test write of a standby. */
   readonly diskTest?: Leader;
   /** When the agent has first killed the hung server. */
@@ -73,7 +75,12 @@ interface RunState {
   readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */
   readonly attempts?:
-    | { readonly count: number; readonly next: number; readonly decision?: string | undefined }
+    | {
+        readonly count: number;
+        readonly next: number;
+        readonly decision?: string | undefined;
+        readonly hasFailed?: boolean;
+      }
     | undefined;
 }
 

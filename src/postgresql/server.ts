@@ -26,7 +26,7 @@ import { type Instance, resolveLinks } from './instance.ts';
 import { log } from './log.ts';
 import { getLastLines, runProgram, spawnAsServer, waitUntil } from './programs.ts';
 import { TARGET_SETTINGS } from './recovery-targets.ts';
-import { deleteAutoSettings, REPLICATION_ROLE, writeSettings } from './settings.ts';
+import { deleteAutoSettings, isAgentSettingsFile, REPLICATION_ROLE, writeSettings } from './settings.ts';
 
 interface Postmaster {
   readonly pid: number;
@@ -217,6 +217,14 @@ export async function killAll(
   patienceMs = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   await waitUntil(() => list().map(({ pid }) => sendSignal(pid, 'SIGKILL')).length === 0, patienceMs);
+}
+
+/** For a program that is no action of the agent, and so has no run folder. */
+export function isStartedByAgent(instance: Instance): boolean {
+  const postmaster = findPostmaster(instance);
+  const command = postmaster && readProcessFile(postmaster.pid, 'cmdline');
+  const path = /\0--config_file=([^\0]+)/.exec(command ?? '')?.[1];
+  return path !== undefined && isAgentSettingsFile(path);
 }
 
 /** A server that systemd or a person has restarted does not wait for its standby. */

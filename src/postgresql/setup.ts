@@ -13,7 +13,7 @@ import { inspectCopy, listLostOptions } from './host-facts.ts';
 import { findInstance, type Instance, listDataFolders } from './instance.ts';
 import { acceptTimelines, giveUpData } from './manual-work.ts';
 import { archivePresentWal, beginRecovery } from './restored-copy.ts';
-import { stopServer } from './server.ts';
+import { isStartedByAgent, stopServer } from './server.ts';
 import type { HostFacts, SetupJob } from './setup-messages.ts';
 import { disableOwnUnits, findVariables, listStarters } from './units.ts';
 
@@ -50,7 +50,7 @@ export async function performSetup(job: SetupJob): Promise<HostFacts> {
 async function makeChanges(instance: Instance, job: SetupJob): Promise<void> {
   if (job.access !== undefined || job.stopsServer) createSideFolder(instance);
   if (job.access !== undefined) grantAccess(instance, job.access);
-  if (job.stopsServer) await takeFromSystemd(instance);
+  if (job.stopsServer) await takeFromSystemd(instance, { isFirstRun: job.accepts === true });
   if (job.restoreStep === 'archive') await archivePresentWal(instance);
   if (job.restoreStep === 'recover') await beginRecovery(instance);
   if (job.restoreStep === 'stop') await stopServer(instance, STOP_PATIENCE_MS);
@@ -78,10 +78,14 @@ function createSideFolder({ side, account }: Instance): void {
     });
 }
 
-async function takeFromSystemd(instance: Instance): Promise<void> {
+async function takeFromSystemd(
+  instance: Instance,
+  { isFirstRun }: { readonly isFirstRun: boolean },
+): Promise<void> {
   const starters = listStarters(instance);
   // The variables are first, because only the running server may have them.
   saveVariables(instance, selectUnsaved(instance, findVariables(instance, starters)));
   disableOwnUnits(instance, starters);
-  await stopServer(instance, STOP_PATIENCE_MS);
+  // The monitor would report the stop of a server that the cluster has started as a failure.
+  if (isFirstRun || !isStartedByAgent(instance)) await stopServer(instance, STOP_PATIENCE_MS);
 }

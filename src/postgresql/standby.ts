@@ -12,10 +12,11 @@ import {
   type View,
 } from '../core/postgresql/decision.ts';
 import { readProcessFile } from '../system/process-table.ts';
-import { beginRepair } from './background.ts';
+import { beginRepair, withFailedRepair } from './background.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { reportClusterSettings } from './cluster-file.ts';
+import { watchConnections } from './connections.ts';
 import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { describeDisconnection, tryConnection } from './disconnection.ts';
@@ -166,7 +167,10 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
     await cluster.publish({ report, score: SCORES.never });
     if (mayRepair && (await cluster.isManaged())) await beginRepair(context, course);
     await cluster.publish({
-      state: run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
+      state: withFailedRepair(
+        context,
+        run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
+      ),
     });
     return false;
   }
@@ -174,7 +178,14 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   if (primary === undefined || !needsWal) run.update({ disconnection: undefined });
   else if (mayRepair) tryConnection(context, primary);
   const { score, state } = withStall(context, facts, judge(context, view, course, facts));
-  await cluster.publish({ report, kept: findNewestKept(instance), score, state });
+  const shown = facts?.isStreaming ? state : withFailedRepair(context, state);
+  await cluster.publish({
+    report,
+    kept: findNewestKept(instance),
+    score,
+    state: shown,
+    connections: watchConnections(context, facts),
+  });
   logDecision(context, 'state', state);
   const history = findPrimary(view)?.position;
   if (mayRepair && history !== undefined && course.kind !== 'wait')

@@ -4,12 +4,12 @@ import { readPage, splitParts } from './manual.ts';
 
 export const PGBOUNCER = '/usr/sbin/pgbouncer';
 
-const SECTION = 'operating/postgresql-changes.md#a-pooler-that-waits';
+export const POOLER_SECTION = 'operating/postgresql-changes.md#a-pooler-that-waits';
 
 /** Installs both. Returns the other commands of the guide, for node1. */
 export async function installPooler(hosts: Hosts) {
   const nodes = hosts.names.slice(0, -1);
-  const blocks = [...readPage(SECTION).matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) =>
+  const blocks = [...readPage(POOLER_SECTION).matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) =>
     block
       .replaceAll('node4', `node${hosts.names.length}`)
       .replaceAll('10.77.0.4', `10.77.0.${hosts.names.length}`),

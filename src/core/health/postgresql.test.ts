@@ -7,7 +7,7 @@ import { withoutDatabaseRecords } from '../rehearsal/agent-attributes.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
-import { isUnfitForReads } from './postgresql.ts';
+import { findDatabaseProblems, isUnfitForReads } from './postgresql.ts';
 import { listRows } from './rows.ts';
 import { listLineProblems } from './warning-line.ts';
 
@@ -23,6 +23,19 @@ for (const [attributes, expected, agent] of [
   ['db-state="synchronous standby"', /^$/],
   ['db-state="standby: over 32 MB behind"', /^attention shop on n2 is a standby: over 32 MB behind/],
   ['db-state="repairing: copy from n1, 40 %"', /^attention .* repaired: copy from n1, 40 %/],
+  [
+    'db-state="hindered: the repair from n1 has failed: this host lacks the password for the replication"',
+    /"crm script run postgresql id=shop" stores it/,
+  ],
+  [
+    'db-state=standby db-used-up-connections=97',
+    /^attention shop on n2 refuses new clients: its 97 connections/,
+  ],
+  [
+    'db-state=standby db-refused-settings="no library"',
+    /^attention shop on n2 keeps its former settings: no library/,
+  ],
+  ['db-state="primary: the disk of its WAL does not answer"', /^failed shop on n2 cannot commit/],
   ['db-state="waiting: only n3"', /not promoted: only n3.*postgresql-takeover id=shop primary=n2 --plan/],
   ['db-state="waiting: n2 lacks commits that were confirmed on n1"', /postgresql id=shop replace=n1/],
   [
@@ -92,6 +105,19 @@ test('the forecast of a failover counts only on the recorded standby, but not af
   assert.equal(failsOver(startWithReportingNode(' standby=n3')), false);
   assert.equal(failsOver(startWithReportingNode('')), false);
   assert.equal(failsOver(withoutDatabaseRecords(startWithReportingNode(' standby=n3'))), true);
+});
+
+test('a repair that keeps failing is one problem through all its attempts', () => {
+  const states = [
+    'hindered: the repair from n1 has failed: no entry',
+    'repairing: copy from n1; an earlier repair has failed',
+    'starting: an earlier repair has failed',
+  ];
+  for (const state of states) {
+    const [problem] = findDatabaseProblems(readStatus(`db-state="${state}"`));
+    assert.equal(problem.cause, 'hindered', state);
+    assert.equal(problem.noAlert, undefined, state);
+  }
 });
 
 test('the rows of the database have the state of each copy', () =>

@@ -2,11 +2,13 @@
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import {
+  AFTER_FAILED_REPAIR,
   AGENT,
   COMMITS_WAIT,
   findNewerCopy,
   isManualConflict,
   isStreaming,
+  NO_PASSWORD,
   NO_SERVER,
   nameAttributes,
   parseState,
@@ -44,6 +46,7 @@ const listCopies = (instances: readonly ResourceStatus[]) =>
           state,
           kept: attributes.get(names.kept),
           refusal: attributes.get(names.refusedSettings),
+          limit: attributes.get(names.connections),
         };
       });
     })
@@ -104,6 +107,19 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
   const { condition, details } = parseState(state);
   const copy = `${id} on ${node}`;
   const common = { severity: 'attention', cause: condition } as const;
+
+  // These have the cause of a `hindered` copy, so that one alert lasts through all attempts.
+  const lacksPassword = details.includes(NO_PASSWORD);
+  if (lacksPassword || details.endsWith(AFTER_FAILED_REPAIR))
+    return {
+      ...common,
+      cause: 'hindered',
+      text: `${copy}: ${condition === 'hindered' ? details : state}`,
+      details: lacksPassword
+        ? `"${formatScript('postgresql', id, '').trim()}" stores it there, and stops no server.`
+        : 'The agent tries again.',
+    };
+
   switch (condition) {
     case 'waiting':
       return {
@@ -159,6 +175,13 @@ const judgeRefusedSettings = (id: string, node: string, reason: string): Judgeme
   cause: 'settings',
   text: `${id} on ${node} keeps its former settings: ${reason}`,
   details: `Correct the setting with "crm service set ${id} NAME=VALUE", or take it back with "crm configure undo".`,
+});
+
+const judgeConnections = (id: string, node: string, limit: string): Judgement => ({
+  severity: 'attention',
+  cause: 'connections',
+  text: `${id} on ${node} refuses new clients: its ${limit} connections have been in use for a minute`,
+  details: 'The view pg_stat_activity shows the clients that hold them. End those, or raise max_connections.',
 });
 
 export const adviseOnFork = (id: string): string =>
@@ -253,9 +276,10 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
     const { archive, archiver, slots } = nameAttributes(server);
     const standby = findRecord(status, server)?.standby;
     const copies = listCopies(instances);
-    const ofCopies = copies.flatMap(({ node, state, kept, refusal }) =>
+    const ofCopies = copies.flatMap(({ node, state, kept, refusal, limit }) =>
       [
         judgeState(id, node, state),
+        limit === undefined ? undefined : judgeConnections(id, node, limit),
         refusal === undefined ? undefined : judgeRefusedSettings(id, node, refusal),
         kept === undefined ? undefined : noteKeptFolder(id, node, kept),
       ].map(judgement => judgement && { ...judgement, nodes: [node] }),

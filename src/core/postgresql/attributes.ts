@@ -19,6 +19,8 @@ export const nameAttributes = (resource: string) => ({
   slots: `${resource}-wal-slots`,
   /** Why the copy has refused the settings in the CIB. */
   refusedSettings: `${resource}-refused-settings`,
+  /** The limit of a server whose connections have been used up for a minute. */
+  connections: `${resource}-used-up-connections`,
   /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
   report: `${resource}-report`,
 });
@@ -62,6 +64,12 @@ export const NOT_CONNECTED = 'not connected to';
 
 /** The end of the details of a `waiting` copy that answers no query. */
 export const NO_SERVER = '; its server accepts no connections';
+
+/** In the details of a copy whose host has lost the folder beside the data. */
+export const NO_PASSWORD = 'this host lacks the password for the replication';
+
+/** The end of the details of a copy that has not streamed since a repair has failed. */
+export const AFTER_FAILED_REPAIR = 'an earlier repair has failed';
 
 /** In the details of a copy that a person has restored or promoted, and of each copy that waits for the decision about it. */
 export const BY_HAND = 'by hand';

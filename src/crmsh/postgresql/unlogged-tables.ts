@@ -1,5 +1,5 @@
 /** Each start by the cluster empties the unlogged tables. A command that stock PostgreSQL would survive refuses, and the others name them. */
-import { checkReportedTables } from '../../client/standby-trial.ts';
+import { checkReportedTables, readReport } from '../../client/standby-trial.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { withClient } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
@@ -58,10 +58,22 @@ export async function checkTablesForRestart(
   return true;
 }
 
+/** A busy host misses the short limit, which is no reason to warn. */
+const reportsNoRows = (session: Session, { server, primary }: AuditedPrimary): Promise<boolean> =>
+  withClient(
+    session,
+    async client => (await readReport(client, server, primary)).mayHaveUnloggedRows === false,
+  );
+
 /** For the databases among these resources. Returns whether a table is known to have rows. */
 export async function nameUnloggedTables(session: Session, ids: readonly string[]): Promise<boolean> {
   const primaries = await auditPrimaries(session, ids, SHORT_GLANCE);
-  return primaries.filter(primary => warnOfTables(session, primary)).length > 0;
+  let hasRows = false;
+  for (const primary of primaries) {
+    const isHarmless = isExpectedFailure(primary.facts) && (await reportsNoRows(session, primary));
+    if (!isHarmless && warnOfTables(session, primary)) hasRows = true;
+  }
+  return hasRows;
 }
 
 /** Returns whether the stop may go on. */

@@ -1,7 +1,10 @@
 /** The lasting connections of an application, with short and with slow transactions. Each client connects again after an error. */
+import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from '../hosts.ts';
+import { readPage } from '../manual.ts';
+import { POOLER_SECTION } from '../pooler.ts';
 import { AS_POSTGRES } from '../postgresql-site.ts';
 import { HEAL_MS, type Servers } from './servers.ts';
 
@@ -34,21 +37,17 @@ while true; do
   sleep 0.25
 done`;
 
-const formatPooler = (address: string): string => `[databases]
-postgres = host=${address}
-[pgbouncer]
-listen_addr = 127.0.0.1
-unix_socket_dir =
-auth_type = scram-sha-256
-auth_file = /etc/judge-users
-pool_mode = transaction
-server_login_retry = 1
-server_connect_timeout = 5
-tcp_keepidle = ${KEEPALIVE_SECONDS}
-tcp_keepintvl = 2
-tcp_keepcnt = 3
-tcp_user_timeout = ${1000 * KEEPALIVE_SECONDS}
-`;
+/** The settings of the guide, with the places and the database of the judge. */
+function formatPooler(address: string): string {
+  const guide = /pgbouncer.ini <<'END'\n(.*?)^END/ms.exec(readPage(POOLER_SECTION))?.[1];
+  assert.ok(guide, 'the guide has no settings of PgBouncer');
+
+  const settings = guide
+    .replace(/^shop = .*/m, `postgres = host=${address}`)
+    .replace(/^listen_addr = .*/m, 'listen_addr = 127.0.0.1')
+    .replace(/^auth_file = .*/m, 'auth_file = /etc/judge-users');
+  return `${settings}unix_socket_dir =\n`;
+}
 
 interface Outcome {
   readonly client: string;
