@@ -94,7 +94,7 @@ export interface IdleSlot {
 }
 
 /** A slot that takes part in the synchronization of logical slots. */
-export interface SyncSlot {
+interface SyncSlot {
   readonly name: string;
   readonly isActive: boolean;
   /** A physical slot has none before its first use. */

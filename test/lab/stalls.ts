@@ -17,16 +17,21 @@ export interface Stall {
 }
 
 /** Removes the disk at the end of its input, also if the test is killed: a frozen disk would keep its writers for ever. */
-const DISK_SCRIPT = `truncate -s 64M image && mkfs.ext4 -q image && mkdir disk && mount -o loop image disk || exit
+const DISK_SCRIPT = `truncate -s "$1" image && mkfs.ext4 -q image && mkdir disk && mount -o loop image disk || exit
 findmnt -no SOURCE "$PWD/disk"; cat
 fsfreeze -u disk; umount disk && rm -r "$PWD"`;
 
 /** Moves a folder of each host to a file system of its own. `fsfreeze` stalls its writers, like a snapshot of a virtual machine. */
-async function addDisk(hosts: Hosts, context: TestContext, path: string): Promise<Omit<Stall, 'name'>> {
+export async function addDisk(
+  hosts: Hosts,
+  context: TestContext,
+  path: string,
+  size = '64M',
+): Promise<Omit<Stall, 'name'>> {
   const disks = new Map<string, string>();
   for (const host of hosts.names) {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
-    const keeper = spawn('sh', ['-c', DISK_SCRIPT], {
+    const keeper = spawn('sh', ['-c', DISK_SCRIPT, 'sh', size], {
       cwd: folder,
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],

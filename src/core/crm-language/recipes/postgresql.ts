@@ -27,8 +27,8 @@ export const SETUP: TerminalRecipe = {
       reason: 'PostgreSQL does not replicate them, and each server starts as a standby.',
     },
     {
-      text: 'After a switchover or a failover, create your replication slots again on the new primary.',
-      reason: 'PostgreSQL keeps a slot only on the server that has created it.',
+      text: 'After a switchover or a failover, create your replication slots again on the new primary, except the logical ones with "failover".',
+      reason: 'PostgreSQL synchronizes only those, and only from version 17 on.',
     },
     {
       text: 'Keep the lines that the script adds to postgresql.conf and pg_hba.conf, also in the templates of your configuration management.',
