@@ -55,7 +55,6 @@ const TICKET_OPTIONS = {
 export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
   if (isTicketVerb(verb)) return `crm_ticket --ticket ${subject} ${TICKET_OPTIONS[verb]}`;
   if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
-  if (verb === 'restart' && node !== undefined) return `crm_resource --restart -r ${subject} -N ${node}`;
   const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';
   const lifetime =
     (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;

@@ -31,6 +31,12 @@ async function testFailures(context: TestContext, demo: RunningDemo): Promise<vo
     await demo.waitUntil('the page is served', () => demo.isPageServed());
   });
 
+  await context.test('a restart with a node stops only that copy of a clone', async () => {
+    await demo.waitUntil('the cluster is idle', () => demo.isSettled());
+    const output = await demo.runTool('crm', ['resource', 'restart', 'clo-Ping', 'pannier']);
+    assert.match(output, /^Waiting for 1 resources? to stop:\n \* res-Ping/);
+  });
+
   await context.test('a killed pacemakerd is restarted without touching services', async () => {
     await demo.waitUntil('the cluster is idle', () => demo.isSettled());
     const webServer = demo.findWebServer();

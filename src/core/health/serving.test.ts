@@ -31,8 +31,10 @@ test('one instance that does not serve is a failure of its clone, and keeps its 
   const resources = `<clone id="c">${formatPrimitive('web', CHECK)}</clone>`;
   const status = readStatus({ resources, history: ['n1 web start', 'n2 web start'] }, NOTE);
   const overview = createOverview(status);
-  const { severity, text, since } = overview.problems.find(({ kind }) => kind === 'not-serving') ?? {};
+  const { severity, text, details, since } =
+    overview.problems.find(({ kind }) => kind === 'not-serving') ?? {};
   assert.deepEqual([severity, text], ['failed', 'web is not serving on n1: it errs']);
+  assert.match(details, /"crm resource restart web n1"/);
   assert.equal(Date.parse(since ?? ''), 1_700_000_000_000);
   assert.deepEqual(
     overview.resources.map(({ id, state, remark, cells }) => `${id} ${state} ${remark} ${cells.n1}`),

@@ -63,6 +63,12 @@ export const listNotChecked = (status: ClusterStatus): readonly CheckedCopy[] =>
 export const describeNotServing = ({ id, node, note }: CheckedCopy): string =>
   formatNotServing({ resource: id, node: node.name }, note);
 
+/** Without the node, the restart of a clone would also end its healthy copies. */
+function formatRestart({ resourceById }: ClusterStatus, { id, service, node }: CheckedCopy): string {
+  const place = resourceById.get(service)?.kind === 'clone' ? ` ${node.name}` : '';
+  return `crm resource restart ${stripInstanceNumber(id)}${place}`;
+}
+
 export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
   listNotServing(status).map(copy => ({
     kind: 'not-serving',
@@ -76,7 +82,7 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
       subjects: [stripInstanceNumber(copy.id)],
     },
     text: describeNotServing(copy),
-    details: `It runs, but three checks of its check-url in a row have failed. If the program hangs, run "crm resource restart ${stripInstanceNumber(copy.id)}".`,
+    details: `It runs, but three checks of its check-url in a row have failed. If the program hangs, run "${formatRestart(status, copy)}".`,
     since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),
   }));
 

@@ -276,16 +276,20 @@ export const RESOURCE_LEVEL: Level = {
       complete: (session, words) => (words.length === 1 ? listResources(session) : ['on', 'off']),
     },
     restart: {
-      usage: 'RSC …',
+      usage: '{RSC … | RSC NODE}',
       summary: 'stop resources and start them again',
-      help: `For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
+      help: `With a node, restarts only the copy of a clone on that node. An address or a primary that is there moves to another copy.
+For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
 if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
 unless --may-empty gives them up.`,
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words: [, ...operands] }) =>
         (await import('./restart.ts')).restartResources(session, operands),
-      complete: listResources,
+      complete: async (session, words) => [
+        ...(await listResources(session)),
+        ...(words.length === 2 ? await listNodes(session) : []),
+      ],
     },
     reload: {
       usage: 'RSC',

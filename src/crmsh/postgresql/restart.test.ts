@@ -144,8 +144,8 @@ test('a wrong login rule on the primary is refused before any copy stops', async
 
 test('a word that is no resource is refused before the first restart', async () => {
   const hosts = new DatabaseHosts();
-  const { status, errors } = await hosts.crm('resource restart postgresql b', { force: false });
-  assert.equal(errors, 'ERROR: resource b does not exist; nothing was restarted\n');
+  const { status, errors } = await hosts.crm('resource restart postgresql bb', { force: false });
+  assert.equal(errors, 'ERROR: resource bb does not exist; nothing was restarted\n');
   assert.equal(status, 1);
   assert.deepEqual(listRestartRequests(hosts.cib), []);
 });
