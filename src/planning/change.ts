@@ -1,6 +1,6 @@
 /** A change of the cluster, as the page, the HTTP API and the shell request it. */
 
-import { isExpectedFailure } from '../core/base/failure.ts';
+import { type Failure, isExpectedFailure } from '../core/base/failure.ts';
 import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
@@ -20,6 +20,7 @@ import { applyStep } from './apply-step.ts';
 import { undoDifferences } from './procedures/undo.ts';
 import { keepAccess } from './risks/access.ts';
 import { hideSecrets } from './secrets.ts';
+import { planRemoval } from './service-removal.ts';
 import { compareTexts, type Difference } from './statements.ts';
 import { isTicketVerb, type Step } from './steps.ts';
 
@@ -46,7 +47,7 @@ export interface ChangedCib {
   /** With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
-  /** The values that a text or an undo leaves unchanged. */
+  /** What a text, an undo or a removal leaves unchanged. */
   readonly warnings: readonly ChangeProblem[];
 }
 
@@ -89,12 +90,20 @@ export function applyChange(
   const undone = undo && undoDifferences(draft.cib, undo);
   if (undone !== undefined && isExpectedFailure(undone)) problems.push({ message: undone.message });
   else if (undone !== undefined) draft.cib = undone.cib;
-  for (const step of steps) {
-    const result = applyStep(draft.cib, step, now);
-    if (isExpectedFailure(result)) problems.push({ object: step.subject, message: result.message });
-    else draft.cib = result.cib;
-  }
   const warnings = [...access.warnings, ...((undone && 'cib' in undone && undone.warnings) || [])];
+
+  for (const step of steps) {
+    const result: Failure | { readonly cib: XmlElement; readonly warnings?: readonly string[] } =
+      step.verb === 'remove'
+        ? planRemoval({ cib: draft.cib, now }, step.subject)
+        : applyStep(draft.cib, step, now);
+    if (isExpectedFailure(result)) problems.push({ object: step.subject, message: result.message });
+    else {
+      draft.cib = result.cib;
+      warnings.push(...(result.warnings ?? []));
+    }
+  }
+
   // The caches of the scheduler recognize an unchanged object by its identity.
   return {
     cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib),

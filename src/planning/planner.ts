@@ -49,6 +49,8 @@ import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
 import { readRevisions } from './secret-revisions.ts';
 import { describeService } from './service-facts.ts';
+import { summarizeServices } from './service-list.ts';
+import { findServiceSteps } from './service-steps.ts';
 import type { DraftText } from './statements.ts';
 import { explainStops } from './stop-reasons.ts';
 import { findUnreadyPlaces } from './unready-places.ts';
@@ -109,6 +111,14 @@ export class Planner {
   /** `null` for a resource that is not configured any more. */
   service(resource: string) {
     return describeService(this.#status, resource, this.places(null)) ?? null;
+  }
+
+  services(_: null) {
+    return summarizeServices(this.#status, this.places(null));
+  }
+
+  serviceSteps(resource: string) {
+    return findServiceSteps(this.#status, resource);
   }
 
   /** Empty if the subject does not exist. */

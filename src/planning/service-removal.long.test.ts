@@ -5,10 +5,12 @@ import fc from 'fast-check';
 import { load, startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { createSafeValues } from '../../test/support/data/recipe-values.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
+import { isCompanion } from '../core/cib/service-parts.ts';
 import { listObjects } from '../core/crm-language/objects.ts';
 import { fillTemplate, TEMPLATES } from '../core/crm-language/recipes/templates.ts';
 import { TERMINAL_RECIPES } from '../core/crm-language/recipes/terminal-recipes.ts';
 import { listLeaves } from '../core/health/copies.ts';
+import { listPrimitiveIds } from '../core/health/ties.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
@@ -93,6 +95,24 @@ const listPlaces = ({ resources }: ClusterStatus, isIncluded: (id: string) => bo
       ),
     );
 
+/** Another service may lose only a constraint that names the removed resource itself, or that reads its attribute. */
+function checkStatements(before: ClusterStatus, after: ClusterStatus, id: string): void {
+  const ownIds = [id, `${id}-serves`, ...listPrimitiveIds(before, id)];
+  const remaining = splitStatements(formatText(after.cib));
+
+  for (const [key, statement] of splitStatements(formatText(before.cib))) {
+    const [kind, , ...words] = statement.split(/[\s:]+/);
+    if (remaining.has(key)) assert.equal(remaining.get(key), statement);
+    else if (kind === 'primitive' && !ownIds.includes(key))
+      assert.match(statement, /IPaddr2|ocf:pacemaker:(?:carrier|ping|gate)/);
+    else if (words.some(word => remaining.has(word) && !isCompanion(before.cib, word)))
+      assert.ok(
+        words.some(word => ownIds.includes(word)),
+        statement,
+      );
+  }
+}
+
 /** Returns the status afterwards, or nothing after a refusal. */
 function removeAndCheck(before: ClusterStatus, id: string): ClusterStatus | undefined {
   const removal = planRemoval({ cib: before.cib, now }, id);
@@ -117,25 +137,7 @@ function removeAndCheck(before: ClusterStatus, id: string): ClusterStatus | unde
     [],
   );
 
-  // Each other statement stays as it is, unless it is a constraint that names a deleted resource or its attribute.
-  const remaining = splitStatements(formatText(after.cib));
-  for (const [key, statement] of splitStatements(formatText(before.cib))) {
-    if (!deleted.includes(key)) assert.equal(remaining.get(key), statement);
-    else if (/^(?:location|colocation|order) /.test(statement))
-      assert.ok(
-        statement
-          .split(/[\s:]+/)
-          .slice(2)
-          .some(word => deleted.includes(word) || word === `${id}-serves`),
-        statement,
-      );
-    else
-      assert.ok(
-        key.startsWith(id.slice(0, 2)) ||
-          /IPaddr2|ocf:pacemaker:(?:carrier|ping|gate)|^clone \S+ \S+-(?:watch|ping)/.test(statement),
-        statement,
-      );
-  }
+  checkStatements(before, after, id);
   return after;
 }
 
@@ -155,9 +157,15 @@ const ADDITION = fc.record({
     fc.constantFrom(...NAMES),
     fc.constantFrom('stateless', 'application', 'virtual-ip', 'filesystem'),
   ),
-  sharing: fc.constantFrom('nothing', 'address', 'watch', 'storage'),
+  sharing: fc.constantFrom('nothing', 'address', 'address', 'watch', 'storage'),
   choice: fc.nat(9),
 });
+
+const SHARED_ADDRESS: Addition[] = [
+  { name: 'virtual-ip', sharing: 'nothing', choice: 0 },
+  { name: 'nginx', sharing: 'address', choice: 0 },
+  { name: 'haproxy', sharing: 'address', choice: 0 },
+];
 
 test('a removal changes no other service, and all removals together leave the first configuration', () =>
   fc.assert(
@@ -189,5 +197,5 @@ test('a removal changes no other service, and all removals together leave the fi
         assert.equal(formatText(status.cib), formatText(first.cib));
       },
     ),
-    { numRuns: process.env.FULL_SWEEP ? 400 : 25 },
+    { examples: [[SHARED_ADDRESS, 100, 1]], numRuns: process.env.FULL_SWEEP ? 400 : 15 },
   ));

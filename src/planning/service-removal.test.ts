@@ -122,6 +122,6 @@ test('the name of a part, or of a fence device, removes nothing', () => {
 
 test('a note says whether the next apply brings the service back', () => {
   const { cib } = mergeFile(start(STICKY, 'primitive web Dummy'), { text: APPLICATION });
-  assert.match(remove(cib).notes.at(-1), /has shop: take it out there/);
+  assert.match(remove(cib).warnings.at(-1), /has shop: take it out there/);
   assert.match(remove(cib, 'web').notes.at(-1), /does not have web/);
 });

@@ -31,7 +31,9 @@ export interface Removal {
   readonly cib: XmlElement;
   /** The ids of all deleted objects. */
   readonly deleted: readonly string[];
-  /** Sentences on what stays, and on the next `apply`. */
+  /** The parts that stay, and an `apply` that would bring the service back. */
+  readonly warnings: readonly string[];
+  /** What stays on the hosts, and an `apply` that would not. */
   readonly notes: readonly string[];
 }
 
@@ -75,12 +77,17 @@ export function planRemoval(input: ScheduleInput, id: string): Removal | Failure
   const deleted = listObjects(cib)
     .map(getObjectKey)
     .filter(key => !remaining.has(key));
-  const notes = [
-    ...[...keepers].map(([part, keeper]) => `${part} stays, because ${keeper} uses it`),
-    describeHosts(status, tops),
-    ...describeNextApply(cib, id, deleted),
-  ];
-  return { cib: after, deleted, notes };
+  const record = readApplyRecord(cib);
+  const isInFile = deleted.some(key => record.has(key));
+  const warnings = [...keepers].map(([part, keeper]) => `${part} stays, because ${keeper} uses it`);
+  const notes = [describeHosts(status, tops)];
+  if (isInFile)
+    warnings.push(
+      `the file of the last "crm apply" has ${id}: take it out there, or the next "crm apply" brings it back`,
+    );
+  else if (record.size > 0)
+    notes.push(`the file of the last "crm apply" does not have ${id}, so it will not bring it back`);
+  return { cib: after, deleted, warnings, notes };
 }
 
 const findTop = (cib: XmlElement, id: string): XmlElement | undefined => findResourcePart(cib, id)?.top;
@@ -252,14 +259,4 @@ function describeHosts(status: ClusterStatus, tops: readonly string[]): string {
     leaves.flatMap(({ agent }) => (agent && mayBeUnit(agent) ? `the unit ${agent.type}` : [])),
   );
   return `the hosts keep ${[...units, 'all programs'].join(', ')}, their settings and their data`;
-}
-
-function describeNextApply(cib: XmlElement, id: string, deleted: readonly string[]): readonly string[] {
-  const record = readApplyRecord(cib);
-  if (record.size === 0) return [];
-  return deleted.some(key => record.has(key))
-    ? [
-        `the file of the last "crm apply" has ${id}: take it out there, or the next "crm apply" brings it back`,
-      ]
-    : [`the file of the last "crm apply" does not have ${id}, so it will not bring it back`];
 }

@@ -18,7 +18,8 @@ export const RESOURCE_VERBS = [
 export const NODE_VERBS = ['standby', 'online', 'maintenance', 'ready', 'fence', 'confirm'] as const;
 /** `suspend` is the standby of a ticket. */
 export const TICKET_VERBS = ['grant', 'revoke', 'suspend', 'activate'] as const;
-export const VERBS = [...RESOURCE_VERBS, ...NODE_VERBS, ...TICKET_VERBS] as const;
+/** `remove` deletes a service with all its parts. */
+export const VERBS = [...RESOURCE_VERBS, 'remove', ...NODE_VERBS, ...TICKET_VERBS] as const;
 export type Verb = (typeof VERBS)[number];
 
 export interface Step {
@@ -55,6 +56,7 @@ const TICKET_OPTIONS = {
 export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
   if (isTicketVerb(verb)) return `crm_ticket --ticket ${subject} ${TICKET_OPTIONS[verb]}`;
   if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
+  if (verb === 'remove') return `crm service remove ${subject}`;
   const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';
   const lifetime =
     (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;

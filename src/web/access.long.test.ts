@@ -34,6 +34,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
     verb => ['operate', `POST nodes/hamper/${verb}`] as const,
   ),
   ['configure', 'POST resources/res-Backup/delete'],
+  ['configure', 'POST services/old/remove'],
   ['configure', 'POST changes', { update: 'primitive a Dummy' }],
   ['configure', 'PATCH configuration', 'primitive b Dummy'],
   ['configure', 'PUT configuration', 'primitive c Dummy'],
@@ -55,7 +56,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
 ];
 
 const OBJECTS =
-  'alert mail /bin/mail to root\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\nprimitive broken Dummy meta self-heal=true op monitor interval=10s\n';
+  'alert mail /bin/mail to root\nprimitive old Dummy meta target-role=Stopped\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\nprimitive broken Dummy meta self-heal=true op monitor interval=10s\n';
 
 const ROLE_ABILITIES = {
   view: '',

@@ -16,7 +16,7 @@ export async function removeService(session: Session, id: string): Promise<boole
   const write = before && removal && createWrite(before, removal.cib);
   if (before === undefined || removal === undefined || write === undefined) return false;
 
-  const { cib: after, deleted, notes } = removal;
+  const { cib: after, deleted, warnings, notes } = removal;
   const isPlan = session.options.plan === true;
   if (!(await confirmChange(session, { before, after }))) return false;
   if (!isPlan && !(await confirmOnTerminal(session, `Stop ${id}, and delete ${formatList(deleted)}`)))
@@ -26,5 +26,6 @@ export async function removeService(session: Session, id: string): Promise<boole
   if (!(await sendChange(session, { original: before, cib: after }, write))) return false;
   if (!isPlan) session.info(`deleted: ${deleted.join(', ')}`);
   for (const note of notes) session.info(note);
+  for (const warning of warnings) session.warn(warning);
   return waitIfRequested(session);
 }

@@ -32,6 +32,7 @@ const TITLES: Readonly<Record<Verb, string>> = {
   refresh: 'Probe again',
   retry: 'Try now',
   delete: 'Delete',
+  remove: 'Delete',
   standby: 'Standby',
   online: 'End standby',
   maintenance: 'Maintenance',
@@ -96,6 +97,7 @@ export const StepButton = ({ further, ...step }: Step & { readonly further?: rea
       onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) }, further)}
     >
       {TITLES[step.verb]}
+      {step.verb === 'restart' && step.node !== undefined && ` on ${step.node}`}
       {step.verb !== 'retry' && '…'}
     </Button>
   );

@@ -86,6 +86,9 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
     parseStep(failure?.command ?? '')?.node ||
     overview.nodes[0]?.name ||
     '';
+  const hasCopies =
+    active.length > 1 &&
+    [resource, overview.resources.find(row => row.id === parent)].some(row => row?.kind === 'clone');
   const subtitle = [
     `${agent || kind}${parent === null ? '' : ` in ${parent}`}`,
     active.length > 0 && `on ${formatNames(active)}`,
@@ -94,7 +97,11 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   return (
     <Frame title={id} subtitle={subtitle.filter(Boolean).join(', ')} symbol={state}>
       <Permitted to="operate">
-        <ResourceActions {...resource} hasUnit={hasActiveUnit(overview.resources, resource)} />
+        <ResourceActions
+          {...resource}
+          hasUnit={hasActiveUnit(overview.resources, resource)}
+          copyNode={hasCopies && active.includes(node) ? node : undefined}
+        />
       </Permitted>
       <Service resource={id} />
       {state === 'failed' && <LastChange resource={id} />}
@@ -127,14 +134,14 @@ function hasActiveUnit(rows: readonly ResourceRow[], row: ResourceRow): boolean 
   return isServiceUnit({ standard, type }) && Object.values(row.cells).includes('running');
 }
 
-function ResourceActions({
-  id,
-  kind,
-  state,
-  remark,
-  cells,
-  hasUnit,
-}: ResourceRow & { readonly hasUnit: boolean }): ReactNode {
+interface ActionsProps extends ResourceRow {
+  readonly hasUnit: boolean;
+  /** The chosen node, if it has one of several copies of a clone. */
+  readonly copyNode: string | undefined;
+}
+
+function ResourceActions({ id, kind, state, remark, cells, hasUnit, copyNode }: ActionsProps): ReactNode {
+  const { answer: serviceSteps } = usePlanner('serviceSteps', id);
   const [showsMore, setShowsMore] = useState(false);
   const isPromotable = kind === 'clone' && Object.values(cells).some(cell => cell.endsWith('promoted'));
   const usual: readonly Verb[] = state === 'off' ? ['start'] : ['move', 'restart', 'stop'];
@@ -150,12 +157,17 @@ function ResourceActions({
   ];
   const { length } = Object.keys(cells);
   const maySwitch = Object.values(cells).includes('promoted') || (length === 1 && kind !== 'clone');
-  const toButton = (verb: Verb) => <StepButton key={verb} verb={verb} subject={id} />;
+  const toButton = (verb: Verb): ReactNode => {
+    // Until the answer, these two buttons would act on one object of the service.
+    const step = verb === 'delete' || verb === 'move' ? serviceSteps?.[verb] : { verb, subject: id };
+    return step && <StepButton key={verb} {...step} />;
+  };
   return (
     <div className="actions">
       <LogButton resource={stripInstanceNumber(id)} />
       {maySwitch && <ProcedureButton kind="switchover" resource={stripInstanceNumber(id)} />}
       {usual.map(toButton)}
+      {copyNode !== undefined && <StepButton verb="restart" subject={id} node={copyNode} />}
       {hasUnit && <ReloadButton resource={stripInstanceNumber(id)} />}
       <Permitted to="configure">
         <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>

@@ -34,6 +34,7 @@ const RELEASES: readonly Verb[] = [
   'online',
   'ready',
   'delete',
+  'remove',
 ];
 
 /** The end of a standby is no risk of the command that ends the standby. */

@@ -10,6 +10,7 @@ import { ApiError } from '../errors.ts';
 import { APPLY_ROUTES } from './apply.ts';
 import { defineRoute } from './route.ts';
 import { CHANGE, COMMIT, COMMIT_OPTIONS, LIFETIME, NAME, PLAN, ROLE } from './schemas.ts';
+import { SERVICE_ROUTES } from './services.ts';
 import { parseTag } from './status.ts';
 
 const ASSUMED = z.array(NAME).max(100).default([]);
@@ -22,6 +23,7 @@ const ASSUMPTIONS = z.strictObject({
 
 export const CHANGE_ROUTES = [
   ...APPLY_ROUTES,
+  ...SERVICE_ROUTES,
   defineRoute({
     method: 'post',
     path: '/plan',

@@ -1,0 +1,43 @@
+/** `crm service list` and `remove`. */
+
+import { z } from 'zod';
+import { SERVICE_STATES } from '../../core/health/service-states.ts';
+import { readPlanningCib } from '../access.ts';
+import { commitChange } from '../commit.ts';
+import { defineRoute } from './route.ts';
+import { COMMIT, COMMIT_OPTIONS, NAME, NAMES } from './schemas.ts';
+
+const SERVICE = z.strictObject({
+  id: z.string(),
+  state: z.enum(SERVICE_STATES),
+  serves: z.boolean().nullable().describe('By its URL check; null without one, and before its first result'),
+  nodes: NAMES.describe('The nodes at which clients reach it'),
+  hasPrimary: z.boolean(),
+  addresses: NAMES,
+  spares: z
+    .array(z.strictObject({ node: z.string(), role: z.string() }))
+    .readonly()
+    .describe('The nodes that could take it over'),
+  parts: NAMES.describe('The ids of its top-level resources, and of the constraints among them'),
+});
+
+export const SERVICE_ROUTES = [
+  defineRoute({
+    method: 'get',
+    path: '/services',
+    summary: 'Each service with its state, its nodes, its addresses and its spare nodes',
+    reply: z.strictObject({ services: z.array(SERVICE).readonly() }),
+    handle: async caller => ({
+      services: await caller.queryPlanner(readPlanningCib(caller), 'services', null),
+    }),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/services/:id/remove',
+    summary: 'Stop a service, and delete it with the addresses, watches and gates that nothing else uses',
+    parameters: COMMIT_OPTIONS.extend({ id: NAME }),
+    reply: COMMIT,
+    handle: (caller, { id, ...options }) =>
+      commitChange(caller, { steps: [{ verb: 'remove', subject: id }] }, options),
+  }),
+];
