@@ -129,6 +129,14 @@ test('an agent moves only with a setting of its own or of its group', () =>
     ['aaa', 'aaa', 'aab'],
   ));
 
+test('as a default, a file system with verify-writes moves, and takes its group along', () => {
+  const group =
+    '; primitive ip ocf:heartbeat:IPaddr2; primitive db ocf:heartbeat:mysql; group all shop ip db';
+  const failThrice = meta => crash(start(group, 'ocf:heartbeat:Filesystem', meta), THREE).nodes;
+  assert.equal(failThrice('meta verify-writes=true'), 'aab');
+  assert.equal(failThrice(''), 'aaa');
+});
+
 test('a dying init script stays, also in the class service', () => {
   assert.equal(crash(start('', 'lsb:shop'), THREE).nodes, 'aaa');
   assert.equal(crash(start('', 'service:shop'), THREE).nodes, 'aaa');

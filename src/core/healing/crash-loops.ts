@@ -8,8 +8,8 @@
  * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
  *    "not configured" on the new node bars only that one.
  * 4. No service avoids a node for one that has lost a connection of its family: it would run out of reach of its clients.
- * 5. As a default, only a unit moves whose start Pacemaker would count as failed. Any other service works between its crashes, and the
- *    spare node may be worse.
+ * 5. As a default, only a unit moves whose start Pacemaker would count as failed, and a file system with `verify-writes`. Any other
+ *    service works between its crashes, and the spare node may be worse.
  *
  * The note of a resource has the nodes that have had their `turns`, and the `avoided` ones, which it takes only if no other is left.
  * `moved`, `spares` and `failedStarts` belong to `spare-nodes.ts`.
@@ -19,6 +19,7 @@ import { withEntry } from '../base/map-edits.ts';
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import { isTrue } from '../model/boolean.ts';
+import { readExecutorOptions } from '../model/executor-options.ts';
 import { classifyAgent } from '../model/known-agents.ts';
 import { INFINITY } from '../model/score.ts';
 import { isFailure, isPending, type OperationRecord } from '../operation-history/operation-record.ts';
@@ -140,8 +141,10 @@ function readCrash(
 
   // Both times are from the clock of that node.
   const lifeMs = ((record.lastChange ?? 0) - (start.lastChange ?? 0)) * 1000 - (start.executionTime ?? 0);
-  // Any other service moves only with its own setting (invariant 5).
-  const limit = hasOwnSetting(status, resource) ? MAX_CRASHES : undefined;
+  // A volume that fails soon after each mount stores nothing, and another node has its own path to the disk. Any other service moves
+  // only with its own setting (invariant 5).
+  const { verifiesWrites } = readExecutorOptions(resource.meta, { agent: resource.agent });
+  const limit = verifiesWrites || hasOwnSetting(status, resource) ? MAX_CRASHES : undefined;
   return { ...run, isEarly: lifeMs <= EARLY_CRASH_MS, limit };
 }
 
