@@ -4,6 +4,7 @@
  *
  *   npm run compare -- [--hosts 3] [--resources 100] [--rounds 1] [--only pacemaker|pacemaker-ts]
  *   npm run compare -- --outages [--rounds 9] [--only pacemaker|pacemaker-ts|early-monitor]
+ *   npm run compare -- --grey [--rounds 9] [--only pacemaker|pacemaker-ts]
  *   npm run compare -- --small [--rest 60] [--release VERSION]
  *
  * The processor time of a start and of small changes, without Pacemaker. `--release` adds a column for that release:
@@ -21,6 +22,7 @@ import { findObstacle, Hosts } from '../test/lab/hosts.ts';
 import { buildPresentPackage, sharePackage } from '../test/lab/lab-test.ts';
 import { buildReleasedPackage, PREVIOUS } from '../test/lab/releases.ts';
 import { measureDemo } from './demo-workload.ts';
+import { GreyWorkload } from './grey-workload.ts';
 import { type Figures, LabWorkload } from './lab-workload.ts';
 import { median } from './median.ts';
 import { OutageWorkload } from './outage-workload.ts';
@@ -29,6 +31,7 @@ import { measureSmallCluster } from './small-workload.ts';
 const { values } = parseArgs({
   options: {
     outages: { type: 'boolean', default: false },
+    grey: { type: 'boolean', default: false },
     demo: { type: 'boolean', default: false },
     small: { type: 'boolean', default: false },
     costs: { type: 'boolean', default: false },
@@ -41,12 +44,12 @@ const { values } = parseArgs({
   },
 });
 
-if ([values.demo, values.outages, values.small, values.costs].filter(Boolean).length > 1)
-  throw new Error('--demo, --outages, --small and --costs exclude each other');
+if ([values.demo, values.outages, values.grey, values.small, values.costs].filter(Boolean).length > 1)
+  throw new Error('--demo, --outages, --grey, --small and --costs exclude each other');
 if (values.release !== undefined && (values.demo || values.release !== PREVIOUS.version))
   throw new Error('--release needs the version of the release before, and lab hosts');
 /** The rounds of a fault share one cluster. */
-const repeatsFaults = values.outages || values.demo;
+const repeatsFaults = values.outages || values.grey || values.demo;
 
 function readCount(name: 'hosts' | 'resources' | 'rounds' | 'rest', minimum: number): number {
   const count = Number(values[name] ?? (repeatsFaults ? 9 : 1));
@@ -68,11 +71,15 @@ const managers = allManagers.filter(name => name === (values.only ?? name));
 if (managers.length === 0) throw new Error(`--only must be ${allManagers.join(' or ')}`);
 const obstacle = values.demo ? undefined : findObstacle();
 if (obstacle !== undefined) throw new Error(obstacle);
-if (values.outages && !existsSync('/usr/sbin/nginx')) throw new Error('nginx is not installed');
+if ((values.outages || values.grey) && !existsSync('/usr/sbin/nginx'))
+  throw new Error('nginx is not installed');
+if (values.grey && !existsSync('/usr/sbin/fence_ipmilan')) throw new Error('fence_ipmilan is not installed');
 
 async function runWorkload(hosts: Hosts, manager: string): Promise<readonly Figures[]> {
   if (values.outages)
     return [await new OutageWorkload(hosts, { rounds, hasEarlyMonitor: manager === 'early-monitor' }).run()];
+  if (values.grey)
+    return [await new GreyWorkload(hosts, { rounds, hasShortPings: manager === 'pacemaker-ts' }).run()];
   if (values.small)
     return [
       await measureSmallCluster(hosts, {
@@ -113,9 +120,7 @@ for (let run = 0; run < (repeatsFaults || values.costs ? 1 : rounds); run += 1) 
 const printRow = (title: string, cells: readonly string[]): void =>
   console.log(`${title.padEnd(72)}${cells.map(cell => cell.padStart(14)).join('')}`);
 printRow(
-  repeatsFaults
-    ? `median ${values.demo ? 'time' : 'gap'} of ${rounds} rounds`
-    : `${hostCount} hosts, ${resourceCount} resources`,
+  repeatsFaults ? `median of ${rounds} rounds` : `${hostCount} hosts, ${resourceCount} resources`,
   managers,
 );
 for (const title of [...results.values()][0]?.at(-1)?.keys() ?? []) {
