@@ -21,6 +21,7 @@ const TEXTS = list(ANY_TEXT);
 
 const QUESTIONS = {
   audits: optional(BOOLEAN),
+  readsLog: optional(BOOLEAN),
   /** The cluster is about to manage the server. */
   checksOptions: optional(BOOLEAN),
   /** The addresses or names of the other nodes. */
@@ -182,6 +183,8 @@ export type Audit = TypeOf<typeof AUDIT>;
 
 const HOST_FACTS = COPY_FACTS.extend({
   audit: maybe(AUDIT),
+  /** The answer to `readsLog`: the end of the server's log, with its secrets masked. */
+  log: maybe(openRecord({ path: ANY_TEXT, lines: TEXTS })),
   /** The answer to `routesTo`: the addresses from which the host connects. */
   sources: TEXTS,
   /** The answer to `connectsTo`: why the connection has failed. */

@@ -11,6 +11,7 @@ import { deleteDurably } from './files.ts';
 import { requestFreeTimeline } from './free-timeline.ts';
 import { inspectCopy, listLostOptions } from './host-facts.ts';
 import { findInstance, type Instance, listDataFolders } from './instance.ts';
+import { readLogEnd } from './log.ts';
 import { acceptTimelines, giveUpData } from './manual-work.ts';
 import { archivePresentWal, beginRecovery } from './restored-copy.ts';
 import { isStartedByAgent, stopServer } from './server.ts';
@@ -40,6 +41,7 @@ export async function performSetup(job: SetupJob): Promise<HostFacts> {
       problems: job.checksOptions && copy.problems.length === 0 ? listLostOptions(instance) : copy.problems,
       sources,
       audit: job.audits ? auditHost(instance) : undefined,
+      log: job.readsLog ? { path: instance.log, lines: readLogEnd(instance) } : undefined,
       refusal: job.connectsTo && findRefusal(instance, job.connectsTo),
     };
     await makeChanges(instance, job);

@@ -44,6 +44,14 @@ test('a copy in trouble', REQUIRES_POSTGRESQL, async context => {
     assert.equal(await b.monitor(), 0);
   });
 
+  await context.test('shows the end of its log, without passwords and control characters', async () => {
+    assert.throws(() => a.sql("SELECT E'password=hunter2 \\x1b[2J'::int"));
+    const { log } = await performSetup({ ...a.parameters, readsLog: true });
+    const text = log?.lines.join(' ') ?? '';
+    assert.match(text, /invalid input syntax for type integer: "password=\*+/);
+    assert.doesNotMatch(text, /hunter2|\p{Cc}/u);
+  });
+
   await context.test('warns when its connections have been used up for a minute', async () => {
     const command = ['psql', `host=${a.folder} port=${a.port} dbname=postgres`] as const;
     const clients = [1, 2].map(() =>

@@ -108,7 +108,7 @@ export const WEAKNESS_KINDS = {
     isLiveOnly: true,
     severities: ['attention', 'failed', 'note'],
     meaning:
-      'A copy of PostgreSQL lags, waits, is being repaired, or cannot archive its WAL. Waiting commits and conflicting copies are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, or cannot write or archive its WAL. Waiting commits and conflicting copies are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
     page: 'operating/replicated-database.md#read-its-state',
     warns: 'yes',
     alerts: {

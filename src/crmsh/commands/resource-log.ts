@@ -1,6 +1,7 @@
 /** `resource log`. */
 
 import { instant } from '../../core/base/time.ts';
+import { listDatabases } from '../../core/health/postgresql.ts';
 import { decodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import { describeEmptyLog, describeLog } from '../../core/report/log-text.ts';
@@ -25,10 +26,16 @@ export async function showResourceLog(session: Session, id: string, givenNode?: 
       `no log of ${resource} on ${node}: ${reply.ok ? 'the reply is empty' : reply.message}`,
     );
 
-  session.writeLine(`${describeLog({ resource, node, unit: log.unit, isCut: log.isCut })}:`);
-  for (const { time, text } of log.lines)
-    session.writeLine(`${formatDateTime(instant(time), status.timeZone)}  ${text}`.trimEnd());
-  if (log.lines.length === 0) session.writeLine(describeEmptyLog(log.unit));
+  // The agent of PostgreSQL prints only the reason of a failure.
+  const database = listDatabases(status).find(({ server }) => server === resource);
+  if (database === undefined || log.lines.length > 0) {
+    session.writeLine(`${describeLog({ resource, node, unit: log.unit, isCut: log.isCut })}:`);
+    for (const { time, text } of log.lines)
+      session.writeLine(`${formatDateTime(instant(time), status.timeZone)}  ${text}`.trimEnd());
+    if (log.lines.length === 0) session.writeLine(describeEmptyLog(log.unit));
+  }
+  if (database !== undefined)
+    await (await import('../postgresql/server-log.ts')).printServerLog(session, database.primitive, node);
 
   const others = place.members.filter(member => member !== resource);
   if (others.length > 0)
