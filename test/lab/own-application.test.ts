@@ -62,13 +62,13 @@ async function deployBadRelease(hosts: Hosts, good: string): Promise<void> {
   const output = await type(
     hosts,
     `printf '#!/bin/sh\\nsleep 2\\nexit 1\\n' >/root/portal-3; crm cluster copy /root/portal-3
-crm cluster roll 'install /root/portal-3 /usr/local/bin/portal' || true
+crm service deploy portal 'install /root/portal-3 /usr/local/bin/portal' || true
 curl -s --retry 5 --retry-connrefused http://10.77.0.180:8080/`,
   );
   assert.match(output, new RegExp(`give portal back to ${good}.*release 2 on ${good}`, 's'));
   await type(
     hosts,
-    "crm cluster run 'install /root/portal-2 /usr/local/bin/portal'; crm resource cleanup portal; crm cluster roll --abort",
+    "crm cluster run 'install /root/portal-2 /usr/local/bin/portal'; crm resource cleanup portal; crm service deploy portal --abort",
   );
 }
 

@@ -4,13 +4,14 @@
  */
 
 import { lookUp } from '../base/table.ts';
-import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
+import { DEPLOY_PREFIX, DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
 /** The set of cluster properties with the progress of a roll. */
 export const ROLL_SET = 'cli-roll';
 export const ROLL_COMMAND = 'crm cluster roll';
+export const formatDeployCommand = (service: string): string => `crm service deploy ${service}`;
 /** No mark outlasts a restart of all nodes. Such a procedure also keeps its command in this cluster property, until its end. */
 export const PROCEDURE_PROPERTY = 'cli-procedure';
 
@@ -22,12 +23,13 @@ export const TRACES_XPATH = [
 ].join('|');
 
 /** The commands that some rule treats apart from the others. `node-control` starts or stops the cluster on nodes. */
-type ProcedureKind = 'roll' | 'drain' | 'switchover' | 'drill' | 'node-control' | 'other';
+type ProcedureKind = 'roll' | 'drain' | 'switchover' | 'deploy' | 'drill' | 'node-control' | 'other';
 
 const KINDS: Readonly<Record<string, ProcedureKind>> = {
   'cluster roll': 'roll',
   'node drain': 'drain',
   'resource switchover': 'switchover',
+  'service deploy': 'deploy',
   'cluster drill': 'drill',
   'cluster start': 'node-control',
   'cluster stop': 'node-control',
@@ -48,7 +50,7 @@ export interface ProcedureRecord {
   readonly subject: string | undefined;
   /** The command without its options, such as `crm node drain node2`. It is the same in all states. */
   readonly command: string;
-  /** `stopped`: a roll has reported a failure or an interruption. `abandoned`: its process has ended without a report. */
+  /** `stopped`: a roll or a deployment has reported a failure or an interruption. `abandoned`: its process has ended without a report. */
   readonly state: 'running' | 'stopped' | 'abandoned';
   /** A sentence without its full stop. */
   readonly text: string;
@@ -68,7 +70,7 @@ export const formatMarkDeletion = (command: string): string =>
   `cibadmin --delete --xpath "//procedure[@id='${identifyMark(command)}']"`;
 
 /** All that these leave is in the configuration. */
-const KINDS_WITH_TRACES: readonly ProcedureKind[] = ['roll', 'drain', 'switchover'];
+const KINDS_WITH_TRACES: readonly ProcedureKind[] = ['roll', 'drain', 'switchover', 'deploy'];
 
 export function listProcedures(cib: XmlElement, now: number): readonly ProcedureRecord[] {
   const marks = childrenNamed(sectionOf(cib, 'status') ?? cib, 'procedure').map(mark => ({
@@ -119,10 +121,34 @@ function listTraces(cib: XmlElement, findCommand: (words: string) => string): re
   };
   const advice = `Repeat it, or delete this note: crm_attribute --delete --name ${PROCEDURE_PROPERTY}`;
   return [
-    ...(roll === undefined ? findHolds(DRAIN_PREFIX, 'crm node drain') : [describeRoll(roll)]),
+    ...(roll === undefined
+      ? findHolds(DRAIN_PREFIX, 'crm node drain')
+      : [describeProgress(ROLL_COMMAND, readValue(roll, 'roll-trouble'))]),
     ...findHolds(SWITCHOVER_PREFIX, 'crm resource switchover'),
+    ...listDeployments(sets, ids),
     ...sets.flatMap(set => readValue(set, PROCEDURE_PROPERTY) ?? []).map(command => abandon(command, advice)),
   ];
+}
+
+/** The bans of a service with data outlast `--abort`, because its hosts still differ. */
+function listDeployments(
+  sets: readonly XmlElement[],
+  constraints: readonly string[],
+): readonly ProcedureRecord[] {
+  const toCommand = (id: string): string =>
+    formatDeployCommand(id.slice(DEPLOY_PREFIX.length).replace(/\.hold-.*/, ''));
+  const isOfDeployment = (id: string): boolean => id.startsWith(DEPLOY_PREFIX);
+
+  const unfinished = sets
+    .filter(set => isOfDeployment(idOf(set) ?? ''))
+    .map(set => describeProgress(toCommand(idOf(set) ?? ''), readValue(set, 'deploy-trouble')));
+  const givenUp = [...Map.groupBy(constraints.filter(isOfDeployment), toCommand)].map(([command, bans]) =>
+    abandon(
+      command,
+      `Its constraints keep the service from hosts with another release. Deploy one release on all hosts, or run "crm configure delete ${bans.join(' ')}".`,
+    ),
+  );
+  return [...unfinished, ...givenUp];
 }
 
 function readValue(set: XmlElement, name: string): string | undefined {
@@ -130,7 +156,7 @@ function readValue(set: XmlElement, name: string): string | undefined {
   return pair && attribute(pair, 'value');
 }
 
-/** The values of `ROLL_SET` are JSON with single quotes. `null` if this one is damaged. */
+/** The values in the progress of a roll or a deployment are JSON with single quotes. `null` if this one is damaged. */
 export function parseRollValue(text = ''): unknown {
   try {
     return JSON.parse(text.replaceAll("'", '"'));
@@ -139,18 +165,19 @@ export function parseRollValue(text = ''): unknown {
   }
 }
 
-function describeRoll(set: XmlElement): ProcedureRecord {
-  const trouble = parseRollValue(readValue(set, 'roll-trouble'));
-  const advice = `The same command continues it; "${ROLL_COMMAND} --abort" gives it up.`;
+function describeProgress(command: string, troubleValue: string | undefined): ProcedureRecord {
+  const trouble = parseRollValue(troubleValue);
+  const advice = `The same command continues it; "${command} --abort" gives it up.`;
   return typeof trouble === 'string'
-    ? { ...abandon(ROLL_COMMAND, `It has stopped: ${trouble}. ${advice}`), state: 'stopped' }
-    : abandon(ROLL_COMMAND, advice);
+    ? { ...abandon(command, `It has stopped: ${trouble}. ${advice}`), state: 'stopped' }
+    : abandon(command, advice);
 }
 
-/** A switchover concerns the relatives of its resource. The start or stop of a node leaves the resources to the cluster. */
+/** A switchover and a deployment concern the relatives of its resource. The start or stop of a node leaves the resources to the cluster. */
 export function concernsResource(
   { kind, subject }: ProcedureRecord,
   isRelative: (resource: string) => boolean,
 ): boolean {
-  return kind === 'switchover' && subject !== undefined ? isRelative(subject) : kind !== 'node-control';
+  const hasResource = kind === 'switchover' || kind === 'deploy';
+  return hasResource && subject !== undefined ? isRelative(subject) : kind !== 'node-control';
 }

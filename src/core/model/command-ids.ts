@@ -3,8 +3,13 @@
 /** The ids of the constraints by which a procedure holds services on their nodes, or moves them, begin with these. */
 export const SWITCHOVER_PREFIX = 'cli-switchover-';
 export const DRAIN_PREFIX = 'cli-drain-';
+/** With the id of a service, it is the id of the progress of its deployment. */
+export const DEPLOY_PREFIX = 'cli-deploy-';
 
-const KINDS = ['ban', 'prefer', 'switchover', 'drain', 'restore', 'delete', 'restart'] as const;
+/** The id of one service can be the beginning of another. */
+export const formatDeployHoldPrefix = (service: string): string => `${DEPLOY_PREFIX}${service}.hold-`;
+
+const KINDS = ['ban', 'prefer', 'switchover', 'drain', 'deploy', 'restore', 'delete', 'restart'] as const;
 
 /** Nothing for the id of an object that no command has created. */
 export function classifyId(id: string): (typeof KINDS)[number] | 'other' | undefined {

@@ -16,6 +16,7 @@ export const FORMAT_VERSIONS = {
   'bus configuration': 1,
   backup: 1,
   'roll progress': 1,
+  'deployment progress': 1,
   'node check': 1,
   'executor socket': 1,
   'client socket': 1,

@@ -56,7 +56,8 @@ function servesGoal(cluster: Cluster, { goal, decision, subject }: Explanation, 
 
 function isDispensable({ status }: Cluster, reasons: readonly Reason[], id: string): boolean {
   // The agent or the procedure deletes its constraint when that is safe.
-  if (isAgentConstraint(id) || classifyId(id) === 'restore' || classifyId(id) === 'switchover') return false;
+  const isOfProcedure = ['restore', 'switchover', 'deploy'].includes(classifyId(id) ?? '');
+  if (isAgentConstraint(id) || isOfProcedure) return false;
   const all = flattenReasons(reasons);
   // An order states a need of the service, but the orders of a loop cannot all be right.
   if (status.rules.ids?.get(id)?.name === 'rsc_order')

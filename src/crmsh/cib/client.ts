@@ -26,11 +26,11 @@ export const MOVE_OPTIONS = {
 } as const;
 export const MAY_STOP_OPTION = { 'may-stop': { type: 'string', multiple: true } } as const;
 
-export function parseTimeout(text: string | undefined): number | Failure {
+export function parseTimeout(text: string | undefined, option = '--timeout'): number | Failure {
   const timeoutMs = text === undefined ? DEFAULT_TIMEOUT_MS : parseInterval(text);
   // A timer of Node.js cannot be longer than 24 days.
   if (timeoutMs !== undefined && timeoutMs > 0 && timeoutMs < 2 ** 31) return timeoutMs;
-  return failWith(`--timeout needs a time such as 90s or 2h, not "${text}"`);
+  return failWith(`${option} needs a time such as 90s or 2h, not "${text}"`);
 }
 
 export function parseWatchTime(text: string | undefined, defaultMs: number): number | Failure {

@@ -11,8 +11,8 @@ export async function warnOfProcedures(session: Session, command: string): Promi
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined) return;
   for (const record of listProcedures(reply.output, session.io.clock?.hostTime().now ?? Date.now())) {
-    // A repetition completes the remaining steps, and a roll reports on an earlier one itself.
-    const isRepetition = record.state !== 'running' || command === 'cluster roll';
+    // A repetition completes the remaining steps, and a roll or a deployment reports on an earlier one itself.
+    const isRepetition = record.state !== 'running' || ['cluster roll', 'service deploy'].includes(command);
     if (!isRepetition || record.name !== command) session.warn(`${record.text}. ${record.details}`);
   }
 }

@@ -103,6 +103,30 @@ ${STATUS_HELP} With 3, this host is about to reboot, and another one continues t
   ],
 };
 
+const DEPLOY: Command = {
+  ...PROCEDURE,
+  usage:
+    'SERVICE COMMAND [--within TIME] [--watch TIME] [--in-place] [--timeout TIME] [--plan] | SERVICE --abort',
+  summary: 'install a new release of one service on host after host, and leave all other services alone',
+  help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal, and must not start the program.
+
+The hosts without clients come first. A stateless service is restarted on each, and must serve before it gets the address. A service with
+one copy is switched over, and goes back if it fails there. If it has data in the cluster, it never goes back to an old release.
+
+--within TIME    the longest wait for a good answer to its check-url (default: the timeout of its start)
+--watch TIME     how long the release must have clients before the last host is changed (default: 30s; if stateless, 0)
+--in-place       if no other host can take the clients, accept a restart on their host
+--timeout TIME   the longest time for each step (default: 30min)
+--abort          give up a deployment that has stopped; a service with data stays banned from the hosts with another release
+
+${STATUS_HELP} Another command begins again on all hosts.`,
+  run: async (session, { words }) => (await import('./deploy.ts')).deployService(session, words.slice(1)),
+  complete: async (session, words) =>
+    words.length > 1
+      ? ['--within', '--watch', '--in-place', '--timeout', '--plan', '--abort']
+      : (await import('./deploy.ts')).listServiceIds(session),
+};
+
 const BACKUP: Command = {
   ...PROCEDURE,
   usage: 'FILE [--plan]',
@@ -168,6 +192,7 @@ ${DRILL_OPTIONS_HELP}`,
 export const PROCEDURES: Readonly<Record<string, Level['commands']>> = {
   configure: { changes: CHANGES, undo: UNDO },
   resource: { switchover: SWITCHOVER },
+  service: { deploy: DEPLOY },
   node: { drain: DRAIN },
   cluster: { roll: ROLL, backup: BACKUP, restore: RESTORE, drill: DRILL, crash_test: CRASH_TEST },
 };

@@ -1,13 +1,27 @@
-/** The hosts of a roll, by the names of their nodes. */
+/** The hosts of a roll or a deployment, by the names of their nodes. */
 
+import { createHash } from 'node:crypto';
+import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import type { Runner } from '../../planning/procedures/roll-progress.ts';
-import type { HostResult } from '../../system/ssh/host-command.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { type ActionResult, OK } from '../../planning/procedures/decision.ts';
+import type { Runner } from '../../planning/procedures/progress-set.ts';
+import { type HostResult, UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { type Operation, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
 
 const QUERY_TIMEOUT_SECONDS = 20;
+
+/** So short that it gives away no password in the command. */
+export const identifyWork = ({
+  command,
+  reboots,
+}: {
+  readonly command: string | undefined;
+  readonly reboots: boolean;
+}): string => createHash('sha256').update(`${reboots} ${command}`).digest('hex').slice(0, 4);
 
 export class RollHosts {
   readonly #session: Session;
@@ -46,5 +60,33 @@ export class RollHosts {
   async isRunning({ node, pid, start }: Runner): Promise<boolean | undefined> {
     const present = await this.readStart(node, pid);
     return present === undefined ? undefined : present === start;
+  }
+
+  /** A runner on a host that does not answer may still run, unless the cluster has lost that host, too. */
+  async mayRun(runner: Runner, input: ScheduleInput): Promise<boolean> {
+    return (
+      (await this.isRunning(runner)) ?? readClusterStatus(input).nodeByName.get(runner.node)?.online === true
+    );
+  }
+
+  /** Nothing if this host is not in corosync.conf. */
+  async identifyThisProcess({ cib }: ScheduleInput): Promise<Runner | undefined> {
+    const node = this.localNode;
+    const start = node && (await this.readStart(node, process.pid));
+    return node && start ? { node: resolveNodeNameInCib(cib, node), pid: process.pid, start } : undefined;
+  }
+
+  /** Runs the command of the administrator. */
+  async runCommand(
+    node: string,
+    { command = '', timeoutMs }: { readonly command: string | undefined; readonly timeoutMs: number },
+    print: (line: string) => void,
+  ): Promise<ActionResult> {
+    const { status, output, errors } = await this.run(node, { kind: 'command', command }, timeoutMs / 1000);
+    for (const line of `${output}${errors}`.split('\n').filter(Boolean)) print(line);
+    if (status === 0) return OK;
+
+    const lines = [`the command has failed on ${node} with exit status ${status}`];
+    return { kind: status === UNKNOWN_STATUS ? 'unknown' : 'failed', lines };
   }
 }

@@ -5,7 +5,8 @@ import { type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { unreachable } from '../../core/base/assert.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { type ActionResult, OK, type Past } from '../../planning/procedures/decision.ts';
-import { formatRunner, readProgress } from '../../planning/procedures/roll-progress.ts';
+import { formatRunner } from '../../planning/procedures/progress-set.ts';
+import { readProgress } from '../../planning/procedures/roll-progress.ts';
 import {
   decideRoll,
   giveRollBack,
@@ -17,7 +18,6 @@ import {
 } from '../../planning/procedures/roll-steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
 import { isWatchActivity, MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
-import { UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
 import { toActionResult } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import type { RollHosts } from './roll-hosts.ts';
@@ -94,7 +94,7 @@ async function perform(context: RollContext, goal: RollGoal, action: RollAction)
     case 'drain':
       return drain(context, goal, action);
     case 'command':
-      return runCommand(context, action.node);
+      return hosts.runCommand(action.node, goal, line => client.report(`    | ${line}`));
     case 'reboot':
       return toActionResult(await hosts.run(action.node, { kind: 'reboot' }), `reboot ${action.node}`);
     case 'start':
@@ -137,18 +137,6 @@ async function drain(
   const [, ...cautions] = lines;
   for (const line of cautions) indented.report(line);
   return OK;
-}
-
-async function runCommand({ client, hosts, options }: RollContext, node: string): Promise<ActionResult> {
-  const { status, output, errors } = await hosts.run(
-    node,
-    { kind: 'command', command: options.command ?? '' },
-    options.timeoutMs / 1000,
-  );
-  for (const line of `${output}${errors}`.split('\n').filter(Boolean)) client.report(`    | ${line}`);
-  if (status === 0) return OK;
-  const lines = [`the command has failed on ${node} with exit status ${status}`];
-  return { kind: status === UNKNOWN_STATUS ? 'unknown' : 'failed', lines };
 }
 
 const formatHandover = ({

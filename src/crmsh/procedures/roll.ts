@@ -1,6 +1,5 @@
 /** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
 
-import { createHash } from 'node:crypto';
 import { performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
 import { createMarkDeletion } from '../../client/procedure-mark.ts';
 import { INTERRUPTED, type RunResult, runSteps } from '../../client/procedure-runner.ts';
@@ -25,6 +24,7 @@ import {
 import { done, OK, stop } from '../../planning/procedures/decision.ts';
 import { describeSlotWait, requireSlots } from '../../planning/procedures/logical-slots.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
+import { formatRunner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import {
   listObstacles,
   orderNodes,
@@ -35,11 +35,9 @@ import {
 import {
   describePartialChange,
   findPartlyChangedNode,
-  formatRunner,
   listChangedNodes,
   type Progress,
   readProgress,
-  UnreadableProgress,
   writeProgress,
 } from '../../planning/procedures/roll-progress.ts';
 import type { RollGoal, RollOptions } from '../../planning/procedures/roll-steps.ts';
@@ -59,7 +57,7 @@ import { queryDurations } from '../cib/plan.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
-import { RollHosts } from './roll-hosts.ts';
+import { identifyWork, RollHosts } from './roll-hosts.ts';
 import { type RollContext, runRoll } from './roll-turns.ts';
 import { queryVotes } from './votes.ts';
 
@@ -110,17 +108,11 @@ export async function rollCluster(session: Session, words: readonly string[]): P
   });
 }
 
-/** A runner on a host that does not answer may still run, unless the cluster has lost that host, too. */
-async function hasRunner(
+const hasRunner = async (
   { hosts }: RollContext,
   input: ScheduleInput,
   { runner }: Progress,
-): Promise<boolean> {
-  if (runner === undefined) return false;
-  return (
-    (await hosts.isRunning(runner)) ?? readClusterStatus(input).nodeByName.get(runner.node)?.online === true
-  );
-}
+): Promise<boolean> => runner !== undefined && (await hosts.mayRun(runner, input));
 
 const describeRunner = ({ runner }: Progress): string =>
   `process ${runner?.pid} on ${runner?.node} carries out a roll`;
@@ -191,10 +183,6 @@ const listWarnings = (turns: RollPlan['turns']): readonly string[] => [
   ...new Set(turns.flatMap(({ warnings }) => warnings)),
 ];
 
-/** So short that it gives away no password in the command. */
-const identifyWork = ({ command, reboots }: RollOptions): string =>
-  createHash('sha256').update(`${reboots} ${command}`).digest('hex').slice(0, 4);
-
 /** The command may be a corrected one, or that of a colleague who does not know of the roll. 0.3.0 has saved no digest. */
 function adoptProgress(saved: Progress, options: RollOptions, { from }: Start): Progress {
   const work = identifyWork(options);
@@ -216,13 +204,12 @@ async function carryOut(
   origin: Pick<RollGoal, 'saved' | 'isHandover'>,
 ): Promise<boolean> {
   const { session, client, hosts, options } = context;
-  const node = hosts.localNode;
-  const start = node && (await hosts.readStart(node, process.pid));
-  if (!node || !start) return session.error('this host is not in corosync.conf');
+  const runner = await hosts.identifyThisProcess(input);
+  if (runner === undefined) return session.error('this host is not in corosync.conf');
   const goal = {
     ...options,
     ...origin,
-    first: { ...progress, runner: { node: resolveNodeNameInCib(input.cib, node), pid: process.pid, start } },
+    first: { ...progress, runner },
     members: hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name)),
     knownFailures: listFailureKeys(readClusterStatus(input)),
   };
@@ -358,7 +345,7 @@ async function abortRoll(context: RollContext): Promise<boolean> {
   const result = await runSteps<{ input: ScheduleInput; running: Progress | undefined }, Write>(client, {
     observe: async () => {
       const input = await client.readInput();
-      const progress = readIntactProgress(input);
+      const progress = readIfIntact(() => readProgress(input.cib));
       last = progress ?? last;
       node = progress?.nodes[progress.position] ?? node;
       return {
@@ -421,14 +408,5 @@ async function markFailures({ session, client }: RollContext, progress: Progress
       value,
     });
     if (!reply.ok) session.warn(`the health will not warn of the failures on ${node}: ${reply.message}`);
-  }
-}
-
-function readIntactProgress({ cib }: ScheduleInput): Progress | undefined {
-  try {
-    return readProgress(cib);
-  } catch (error) {
-    if (error instanceof UnreadableProgress) return undefined;
-    throw error;
   }
 }

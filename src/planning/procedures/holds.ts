@@ -9,7 +9,7 @@ import { attribute, element, idOf, walk, type XmlElement } from '../../core/xml/
 import type { Service } from './copies.ts';
 
 /** A restore of 0.4.0 can have left its sets. */
-const TEMPORARY_KINDS = ['switchover', 'drain', 'restore', 'delete', 'restart'] as const;
+const TEMPORARY_KINDS = ['switchover', 'drain', 'deploy', 'restore', 'delete', 'restart'] as const;
 
 /** Whether the object exists only while a procedure or a restart runs. */
 export const isTemporaryObject = (id: string): boolean =>

@@ -62,7 +62,7 @@ export function describeActivity(present: Schedule): string | undefined {
 }
 
 /** Not by the id of the resource: the instances of an anonymous clone get other numbers when one of them stops. */
-const identifyFailure = ({ node, record }: FailedOperation): string =>
+export const identifyFailure = ({ node, record }: FailedOperation): string =>
   `${node.name} ${record.operationKey} ${record.call}`;
 
 export const listFailureKeys = (status: ClusterStatus): readonly string[] => [
@@ -84,14 +84,15 @@ export const listNewFailures = (
     entry => !knownFailures.includes(identifyFailure(entry)) && !isOfAttempt(status, entry),
   );
 
+export function describeFailedOperation({ resource, node, record }: FailedOperation): string {
+  const reason = record.exitReason ? `: ${record.exitReason}` : '';
+  return `the ${record.operation} of ${resource} has failed on ${node.name}${reason}`;
+}
+
 /** A failure that is not among the known ones, or a lost node or quorum. */
 export function findTrouble(status: ClusterStatus, knownFailures: readonly string[]): string | undefined {
   const [failure] = listNewFailures(status, knownFailures);
-  if (failure !== undefined) {
-    const { resource, node, record } = failure;
-    const reason = record.exitReason ? `: ${record.exitReason}` : '';
-    return `the ${record.operation} of ${resource} has failed on ${node.name}${reason}`;
-  }
+  if (failure !== undefined) return describeFailedOperation(failure);
   // The status of a new DC is incomplete.
   if (status.dc === undefined) return undefined;
   const lost = status.nodes.find(({ unclean }) => unclean);

@@ -26,6 +26,8 @@ export interface ServiceAddress {
   readonly programs: readonly string[];
   /** The service whose switchover moves the address. */
   readonly service: string;
+  /** The constraints of a deployment place the service, so a switchover is no way back. */
+  readonly isHeld?: boolean;
 }
 
 /** Before the move, another node has reached these ports of the address. */
@@ -115,9 +117,9 @@ export function judgeArrivals(arrivals: readonly Arrival[], past: Past<unknown>)
   if (closed.length === 0) return done(...warnings);
 
   // The administrator decides: the clients may have another way to the host than the nodes have.
-  const waysBack = closed.map(
-    ({ before }) => `"crm resource switchover ${before.service} ${before.node}" moves it back`,
-  );
+  const waysBack = closed
+    .filter(({ before }) => !before.isHeld)
+    .map(({ before }) => `"crm resource switchover ${before.service} ${before.node}" moves it back`);
   return stop(...closed.map(describeClosed), ...warnings, ...new Set(waysBack));
 }
 

@@ -35,14 +35,13 @@ import {
   waitFor,
 } from './decision.ts';
 import { describeActivity, findMaintenance, findTrouble } from './outlook.ts';
+import { formatRunner, type Runner } from './progress-set.ts';
 import { listMissingAttributes, readmitNode, releaseHolds } from './roll.ts';
 import {
   describePartialChange,
   findPartlyChangedNode,
-  formatRunner,
   listChangedNodes,
   type Progress,
-  type Runner,
   readProgress,
   writeProgress,
 } from './roll-progress.ts';

@@ -12,7 +12,7 @@ export const getHostName = (node: NodeStatus): string =>
 export const identifyNotServing = ({ id }: CheckedCopy): string => `not-serving ${id}`;
 
 /** One or two bad outcomes leave the note as it is. So only an answer after the last request for the monitor proves anything. */
-const isProven = ({ note, calls }: CheckedCopy): boolean => calls.includes(note?.call ?? 0);
+export const isProven = ({ note, calls }: CheckedCopy): boolean => calls.includes(note?.call ?? 0);
 
 /**
  * Nothing if all checked services serve. The wait ends by the check: after the timeout of the start, three bad outcomes decide.

@@ -1,0 +1,120 @@
+/** The service of a deployment, and the hosts that need its release. */
+
+import { type Failure, failWith } from '../../../core/base/failure.ts';
+import { milliseconds } from '../../../core/base/time.ts';
+import { listRestartRequests } from '../../../core/cib/restart-request.ts';
+import { findServiceParts, isCompanion } from '../../../core/cib/service-parts.ts';
+import { listPrimitives } from '../../../core/healing/services.ts';
+import { findBarredPrimitives } from '../../../core/health/barred-primitives.ts';
+import { listHostNodes } from '../../../core/health/node-checks.ts';
+import { listPrimitiveIds } from '../../../core/health/ties.ts';
+import { readTimeout } from '../../../core/health/timing.ts';
+import { isCommandId } from '../../../core/model/command-ids.ts';
+import { isChanging, listPlannedActions } from '../../../core/rehearsal/timeline.ts';
+import type { ScheduleInput } from '../../../core/scheduler/schedule.ts';
+import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
+import { attribute, child, idOf, walk, type XmlElement } from '../../../core/xml/element.ts';
+import { formatNames } from '../../names.ts';
+import { listServicesWithData } from '../bad-release.ts';
+import { findService } from '../copies.ts';
+import { listLocations, replaceLocations } from '../holds.ts';
+import { lookAhead } from '../outlook.ts';
+
+export interface Subject {
+  /** Its main resource. */
+  readonly id: string;
+  /** `stateless` has a copy on each host, and its addresses choose among them. `single` has one copy. */
+  readonly kind: 'stateless' | 'single';
+  /** The addresses outside the main resource. */
+  readonly addresses: readonly string[];
+  /** A new release may migrate data that the old one could then damage. */
+  readonly hasData: boolean;
+  readonly primitives: readonly ResourceStatus[];
+}
+
+/** `name` can be any part of the service. */
+export function readSubject(status: ClusterStatus, name: string): Subject | Failure {
+  const parts = findServiceParts(status.cib, name);
+  const service = parts && findService(status, parts.id);
+  const top = status.resourceById.get(service?.id ?? '');
+  if (parts === undefined || service === undefined || top === undefined)
+    return failWith(`there is no service ${name}`);
+
+  const { id, addresses } = parts;
+  if (top.bundle !== undefined) return failWith(`${id} is a bundle; give it a new image instead`);
+  if ((top.clone?.promotedMax ?? 0) > 0)
+    return failWith(
+      `${id} has a primary and replicas; "crm cluster roll" changes their hosts in a safe order`,
+    );
+
+  const kind = service.kind === 'single' ? 'single' : 'stateless';
+  const hasData = kind === 'single' && listServicesWithData(status).some(other => other.id === id);
+  return { id, kind, addresses, hasData, primitives: listPrimitives(top) };
+}
+
+/**
+ * The hosts on which the service could run some day. A standby, a failure, a ban by a command and a lost connection end by themselves, and
+ * such a host would then start the old release.
+ */
+export function listPossibleHosts(input: ScheduleInput, id: string): readonly string[] {
+  const transient = new Set(
+    readClusterStatus(input)
+      .nodes.flatMap(({ nodeState }) => (nodeState && child(nodeState, 'transient_attributes')) ?? [])
+      .flatMap(set => [...walk(set)].flatMap(pair => attribute(pair, 'name') ?? [])),
+  );
+  const passing = listLocations(input.cib)
+    .filter(location => [...walk(location)].some(part => transient.has(attribute(part, 'attribute') ?? '')))
+    .map(idOf);
+  const cib = replaceLocations(input.cib, other => isCommandId(other) || passing.includes(other));
+
+  const status = readClusterStatus({ ...input, cib });
+  const members = listPrimitiveIds(status, id);
+  const isActive = (node: string): boolean =>
+    findService(status, id)?.copies.some(copy => copy.node === node) === true;
+  return listHostNodes(status)
+    .filter(
+      node => isActive(node.name) || members.some(part => !findBarredPrimitives(status).get(node)?.has(part)),
+    )
+    .map(({ name }) => name);
+}
+
+/** Whether the resource belongs to the service, or is one of its addresses. */
+export function isPartOf({ cib }: Pick<ClusterStatus, 'cib'>, subject: Subject, resource: string): boolean {
+  const owner = findServiceParts(cib, resource)?.id ?? '';
+  return !isCompanion(cib, resource) && (owner === subject.id || subject.addresses.includes(owner));
+}
+
+/** Until the service has stopped, the request for a restart looks like the stop by an administrator. */
+export const isRestarting = ({ cib }: ClusterStatus, id: string): boolean =>
+  listRestartRequests(cib).some(({ resource }) => resource === id);
+
+/** The nodes that have an address of a stateless service. */
+export const listHolders = (status: ClusterStatus, { addresses }: Subject): readonly string[] =>
+  addresses.flatMap(id => findService(status, id)?.copies ?? []).map(({ node }) => node);
+
+/** The time that the check of the service allows for its first answer. */
+export const getStartTimeout = (status: ClusterStatus, { primitives }: Subject): number =>
+  Math.max(
+    ...primitives.map(part => readTimeout(status, part, { operation: 'start', interval: milliseconds(0) })),
+  );
+
+/** A deployment leaves all other services alone. Returns why this change of the CIB would not. */
+export function findDisturbance(
+  input: ScheduleInput,
+  subject: Subject,
+  changed: XmlElement,
+): string | undefined {
+  const listAffected = (cib: XmlElement): readonly string[] =>
+    lookAhead(input, cib)
+      .transitions.flatMap(transition => listPlannedActions(transition))
+      .filter(action => isChanging(action) && ['stop', 'demote', 'migrate_to'].includes(action.operation))
+      .filter(({ resource }) => !isPartOf(input, subject, resource) && !isCompanion(cib, resource))
+      .flatMap(({ resource }) => findServiceParts(cib, resource)?.id ?? []);
+
+  const anyway = listAffected(input.cib);
+  const others = [...new Set(listAffected(changed))].filter(id => !anyway.includes(id));
+  return others.length === 0
+    ? undefined
+    : `the deployment of ${subject.id} would also interrupt ${formatNames(others)}; "crm cluster roll" accepts that`;
+}
