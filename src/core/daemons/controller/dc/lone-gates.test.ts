@@ -14,14 +14,14 @@ const now = instant(Date.UTC(2026, 0, 1));
 const GATE = 'primitive gate ocf:pacemaker:gate op monitor interval=10s';
 const MOVE = 'location move shop -inf: n1';
 
-/** `shop` and `other` run on n1. */
+/** `shop` runs on n1, and `other` on n2. */
 const formatCluster = (shop: string): string => `node 1: n1
 node 2: n2
 property stonith-enabled=false
 ${shop}
-primitive other Dummy meta allow-migrate=true
+primitive other Dummy meta allow-migrate=true utilization cpu=0
 location shop-home shop 100: n1
-location other-home other 100: n1
+location other-home other 100: n2
 `;
 
 const TIES = 'colocation beside inf: gate shop\norder after Mandatory: shop gate';
@@ -68,7 +68,7 @@ test('the gate of a group is not alone in the recovery of one member', () => {
 });
 
 test('a gate is alone beside the move of an unrelated resource, also if that waits for room', () => {
-  const changes = `${GATE} meta target-role=Stopped; location away other -inf: n1`;
+  const changes = `${GATE} meta target-role=Stopped utilization cpu=0; location away other -inf: n2`;
   const cib = load(start(SERVICES['a primitive']), changes);
   assert.equal(describeStop(cib), 'alone');
   assert.equal(describeStop(load(cib, 'property placement-strategy=utilization')), 'alone');
