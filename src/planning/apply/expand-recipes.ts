@@ -33,6 +33,7 @@ import {
   withSecrets,
 } from './recipe-line.ts';
 import { type RecipeRecord, readApplyRecord, readRecipeRecord } from './record.ts';
+import { keepLongerTimeouts } from './unit-timeouts.ts';
 
 export interface ExpandedFile {
   /** In the order of the file. */
@@ -157,7 +158,9 @@ function fillRecipe(recipe: RecipeLine, target: Target): Filled | Failure {
   const filled = fillTemplate(name, template, values, target.cluster);
   if (isExpectedFailure(filled)) return filled;
   if (Object.hasOwn(TERMINAL_RECIPES, name)) return fillDatabase(recipe, filled.text, target);
-  return { text: filled.text, notes: [...filled.conditions, ...filled.notes], needsSetUp: false };
+
+  const text = keepLongerTimeouts(filled.text, target.table);
+  return { text, notes: [...filled.conditions, ...filled.notes], needsSetUp: false };
 }
 
 /** The set-up of a database finds these parameters of its server on the hosts. */

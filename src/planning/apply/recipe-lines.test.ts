@@ -49,6 +49,13 @@ test('an unchanged line keeps the statements of an earlier release, and a change
   assert.doesNotMatch(formatXml(apply(earlier, `${SHOP} self-heal=true`)), /77s/);
 });
 
+test('a line that takes a service over keeps the longer timeouts of its unit', () => {
+  const { text } = fillNamedTemplate('application', { id: 'shop', unit: 'shop', ip: '192.0.2.9' });
+  const slow = load(EMPTY, text.replace('start timeout=100s', 'start timeout=310s'));
+  assert.equal(formatText(apply(apply(slow, SHOP), SHOP)), formatText(slow));
+  assert.doesNotMatch(formatText(apply(slow, SHOP.replace('unit=shop', 'unit=quick'))), /310s/);
+});
+
 test('a line brings a removed service back', () => {
   const applied = apply(EMPTY, SHOP);
   const { cib } = planRemoval({ cib: applied, now }, 'shop');
