@@ -10,6 +10,7 @@ import { breakService, createSite, ROLL } from '../../test/support/hosts/dying-s
 import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { formatAlertFailure, identifyAlert } from '../core/cib/alert-failures.ts';
 import { readAlerts } from '../core/cib/alerts.ts';
+import { formatReloadFailure } from '../core/cib/reload-failures.ts';
 import { judgeFailovers } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { DROPPED_CHANGES } from '../core/model/dropped-changes.ts';
@@ -198,6 +199,7 @@ for (const [kind, text, formatStatus = () => ''] of [
   ['ticket-standby', TICKET, () => formatTicket('standby="true"')],
   ['ticket-expired', TICKET, () => formatTicket('owner="1" term="1" expires="1000"')],
   ['failed-alert', ALERT, formatFailedAlert],
+  ['failed-reload', ALERT, () => formatXml(formatReloadFailure({ resource: 'shop', node: 'n1' }))],
 ])
   test(`the command of ${kind} ends it`, context => {
     const cluster = new HealingCluster(SHOP);

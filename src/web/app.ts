@@ -18,7 +18,7 @@ import { createProcedureRoutes } from './api/procedures.ts';
 import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
 import { createStatusRoutes } from './api/status.ts';
 import { createUserRoutes } from './api/users.ts';
-import { ApiError } from './errors.ts';
+import { ApiError, LoggedError } from './errors.ts';
 import { FailoverWatch } from './failovers.ts';
 import { addHealthAddresses } from './health.ts';
 import { Metrics } from './metrics.ts';
@@ -102,8 +102,11 @@ function refuseBody(): never {
 }
 
 function reportError(error: Error, context: Context): Response {
-  if (error instanceof ApiError)
-    return context.json({ code: error.code, message: error.message, problems: error.problems }, error.status);
+  if (error instanceof ApiError) {
+    const { code, message, problems } = error;
+    const log = error instanceof LoggedError ? error.log : undefined;
+    return context.json({ code, message, problems, log }, error.status);
+  }
   printError(`${context.req.method} ${context.req.path}: ${error.stack}`);
   return context.json({ code: 'internal', message: 'The server failed: see its log', problems: [] }, 500);
 }

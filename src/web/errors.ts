@@ -1,4 +1,5 @@
 /** The refusals of the API. */
+import type { UnitPlace } from '../core/cib/reload-failures.ts';
 import type { ClientReply, Refusal } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import type { ChangeProblem } from '../planning/change.ts';
@@ -33,6 +34,16 @@ export class ApiError extends Error {
     this.status = status;
     this.code = code;
     this.problems = problems;
+  }
+}
+
+/** A failure whose cause can be in the log of a resource. The reply names that log, so that a client can offer it. */
+export class LoggedError extends ApiError {
+  readonly log: UnitPlace;
+
+  constructor(message: string, log: UnitPlace) {
+    super(409, 'failed', message);
+    this.log = log;
   }
 }
 

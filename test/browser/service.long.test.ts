@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
+import { refuseTask } from '../../src/core/messages/node-tasks.ts';
 import { walk } from '../../src/core/xml/element.ts';
 import { withObstacle } from '../support/clusters/checked-nodes.ts';
 import { HealingCluster } from '../support/clusters/healing-cluster.ts';
+import { answerNextTask } from '../support/clusters/task-answers.ts';
 import { inspect, press, skip, waitUntilComplete } from './browsing.ts';
 import { openSimulatedPage } from './simulated-page.ts';
 
@@ -137,8 +139,16 @@ async function drainNode({ page }: Scene): Promise<void> {
   await inspect(page, 'cluster-commands');
 }
 
-async function reloadUnit({ page }: Scene): Promise<void> {
+async function reloadUnit({ page, cluster }: Scene): Promise<void> {
   await page.keyboard.type('/shop\n');
+  answerNextTask(cluster.node('n2'), refuseTask('invalid', 'the reload of store.service has failed.'));
+  await press(page, 'Reload…');
+  await press(page, 'Reload');
+  await page.getByRole('alert').getByText('n2: the reload of store.service has failed.').waitFor();
+  await page.getByText('The log of shop-unit on n2 can have the reason.').waitFor();
+  await inspect(page, 'reload-failed');
+  await page.keyboard.press('Escape');
+
   await press(page, 'Reload…');
   await page.getByText('crm resource reload shop').waitFor();
   await inspect(page, 'reload');

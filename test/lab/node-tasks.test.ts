@@ -22,7 +22,7 @@ async function install(cluster: RemoteCluster): Promise<void> {
   await hosts.writeFile('/usr/local/bin/shop', PROGRAM);
   await hosts.writeFile(
     `${units}/shop.service`,
-    '[Service]\nExecStart=/usr/local/bin/shop\nExecReload=/bin/sh -c "kill -HUP $MAINPID"\n',
+    '[Service]\nExecStart=/usr/local/bin/shop\nExecReload=/bin/sh -c "test ! -e /run/typo && kill -HUP $MAINPID"\n',
   );
   await hosts.writeFile(`${units}/plain.service`, '[Service]\nExecStart=/usr/local/bin/plain infinity\n');
   await hosts.executeOnAll(
@@ -63,10 +63,25 @@ async function reloadClone(cluster: RemoteCluster): Promise<void> {
   assert.deepEqual((await request(cluster, 'GET resources/shops/downtime')).interruptions, 0);
 
   const { message } = await request(cluster, 'POST resources/plain/reload');
-  assert.equal(
-    message,
-    'node1: the unit plain.service has no ExecReload=, so it needs a restart; "crm resource log plain node1" shows the log',
-  );
+  assert.equal(message, 'node1: the unit plain.service has no ExecReload=, so it needs a restart');
+}
+
+/** node3 is the remote node, whose results pass its holder. */
+async function rejectReload(cluster: RemoteCluster): Promise<void> {
+  const warns = async () =>
+    /The last reload of shop on node3 has failed/.test(await cluster.run('crm_mon -s'));
+  await cluster.hosts.execute('node3', 'touch /run/typo');
+  assert.deepEqual((await request(cluster, 'POST resources/shops/reload')).log, {
+    resource: 'shop',
+    node: 'node3',
+  });
+  assert.ok(await warns());
+
+  await cluster.hosts.execute('node3', 'rm /run/typo');
+  await cluster.run('crm --wait node standby node3');
+  assert.ok(await warns());
+  await cluster.run('crm --wait node online node3');
+  await cluster.waitFor('the start ends the warning', async () => !(await warns()));
 }
 
 async function checkHosts(cluster: RemoteCluster): Promise<void> {
@@ -101,6 +116,7 @@ testWithRemotes(
     await cluster.check(context, 'each instance reads its file again, without downtime', () =>
       reloadClone(cluster),
     );
+    await cluster.check(context, 'a rejected reload warns until a start', () => rejectReload(cluster));
     await cluster.check(context, 'a check finds a missing program, and its repair', () =>
       checkHosts(cluster),
     );

@@ -1,6 +1,7 @@
 /** Rows of `problem-table.ts`: services and nodes that have failed, or wait. */
 
 import { findFailures } from './failed-operations.ts';
+import { findFailedReloads } from './failed-reloads.ts';
 import { findFailedPowerOns } from './fencing-attempts.ts';
 import { findHeldServices } from './held-services.ts';
 import { findMissingNodes } from './missing-nodes.ts';
@@ -231,6 +232,17 @@ export const OUTAGE_KINDS = {
     page: 'operating/troubleshooting.md#bring-a-failed-service-back',
     warns: { no: 'incident' },
     alerts: { no: 'incident' },
+  },
+  'failed-reload': {
+    finders: [findFailedReloads],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'The `ExecReload=` of a unit has failed in `crm resource reload` or on the page. That ends when a reload or a start succeeds on that node.',
+    page: 'operating/own-application.md#change-its-configuration',
+    warns: 'yes',
+    // The person who has typed the reload gets time for a correction. A hook that renews a certificate has nobody to read its error.
+    alerts: { afterSeconds: 900 },
   },
   'fenced-failure': {
     finders: [findFencedFailures],

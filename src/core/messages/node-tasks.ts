@@ -82,8 +82,9 @@ export const isRemoteTask = (task: NodeTask): task is RemoteTask =>
 const LOG_LINE = record({ time: COUNT, text: TEXT });
 export type LogLine = TypeOf<typeof LOG_LINE>;
 
-/** `exists`: another inspection is running. */
+/** `exists`: another inspection is running. `invalid`: the reload command of a unit has failed, and its program continues. */
 const TASK_REFUSALS = [
+  'invalid',
   'no-such-object',
   'exists',
   'not-connected',

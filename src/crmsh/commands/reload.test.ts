@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getOperation } from '../../../test/support/hosts/fake-operations.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
-import { CANNOT_RELOAD } from '../../system/reload-unit.ts';
+import { createOverview } from '../../core/health/overview.ts';
+import { CANNOT_RELOAD, RELOAD_REJECTED } from '../../system/reload-unit.ts';
 
 const site = new ProcedureSite();
 site.cluster.configure(`primitive files systemd:srv.mount; primitive api systemd:shop; primitive jobs systemd:jobs
@@ -41,6 +42,39 @@ test('a unit without a reload command is an error, and the other members are rel
   assert.equal(status, 1);
   assert.match(errors, /has no ExecReload=; "crm resource restart api"/);
   assert.equal(output, 'jobs is reloaded on b\n');
+});
+
+function listWarnings(): readonly string[] {
+  site.cluster.run(5000);
+  const { problems } = createOverview(site.readStatus(), []);
+  return problems.flatMap(({ kind, warns, text }) => (kind === 'failed-reload' && warns ? text : []));
+}
+
+const WARNING = 'The last reload of api on b has failed';
+
+test('a rejected reload warns until a reload succeeds; a unit without one, or a failure of ssh, never does', async () => {
+  for (const status of [CANNOT_RELOAD, 255]) await reload('api', status);
+  assert.deepEqual(listWarnings(), []);
+
+  await reload('api', RELOAD_REJECTED);
+  await reload('jobs');
+  assert.deepEqual(listWarnings(), [WARNING]);
+
+  await reload('api');
+  assert.deepEqual(listWarnings(), []);
+});
+
+test('a start on that node ends the warning, but a cleanup, a stop or a start elsewhere does not', async () => {
+  await reload('api', RELOAD_REJECTED);
+  await site.crm('resource refresh api');
+  site.cluster.configure('location shop-home shop inf: a');
+  site.cluster.run(30_000);
+  assert.deepEqual(site.cluster.locate('api'), ['a']);
+  assert.deepEqual(listWarnings(), [WARNING]);
+
+  site.cluster.configure('location shop-home shop inf: b');
+  site.cluster.run(30_000);
+  assert.deepEqual(listWarnings(), []);
 });
 
 for (const [id, message] of [

@@ -1,10 +1,11 @@
 /** `resource reload`. */
 
+import { createFailureDeletion, createFailureWrite } from '../../core/cib/reload-failures.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { listActiveUnits } from '../../planning/active-units.ts';
 import { hostTime } from '../../system/clock.ts';
-import { CANNOT_RELOAD } from '../../system/reload-unit.ts';
+import { CANNOT_RELOAD, RELOAD_REJECTED } from '../../system/reload-unit.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { runOperation, toHost } from '../hosts/operations.ts';
 import { reportFailures } from '../hosts/run-on-hosts.ts';
@@ -26,6 +27,13 @@ export async function reloadUnits(session: Session, id: string): Promise<boolean
       );
       continue;
     }
+
+    // The program of a rejected reload still serves, so no monitor would report its bad file.
+    if (result.status === RELOAD_REJECTED)
+      await session.request({ kind: 'cib', ...createFailureWrite({ resource, node }) });
+    if (result.status === 0)
+      await session.request({ kind: 'cib', ...createFailureDeletion({ resource, node }) });
+
     // A bad configuration must not reach the other instances of a clone.
     if (!reportFailures(session, [host], [result], `reload ${resource}`)) return false;
     session.writeLine(`${resource} is reloaded on ${node}`);

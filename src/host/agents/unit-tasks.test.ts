@@ -26,10 +26,22 @@ test('the name of a unit reaches systemctl as one word', async context => {
 
 test('a unit without a reload command is not reloaded', async context => {
   const { environment, listCalls } = imitateSystemctl(context, 'echo no');
-  const { reason } = await reloadUnit('shop.service', environment);
+  const { refusal, reason } = await reloadUnit('shop.service', environment);
+  assert.equal(refusal, 'unsupported');
   assert.equal(reason, 'the unit shop.service has no ExecReload=, so it needs a restart');
   assert.equal(listCalls().length, 1);
 });
+
+for (const [situation, result, activeStatus, refusal] of [
+  ['a failed ExecReload=', 'exit-code', 0, 'invalid'],
+  ['a job that systemd refuses', 'success', 0, 'failed'],
+  ['a program that has ended', 'exit-code', 3, 'failed'],
+])
+  test(`${situation} gives the refusal "${refusal}"`, async context => {
+    const script = `case $* in reload*) exit 1 ;; *ReloadResult*) echo ${result} ;; *is-active*) exit ${activeStatus} ;; esac`;
+    const { environment } = imitateSystemctl(context, script);
+    assert.partialDeepStrictEqual(await reloadUnit('shop.service', environment), { refusal });
+  });
 
 test('a check that cannot run has the reason of systemctl', async context => {
   const { environment, listCalls } = imitateSystemctl(context, 'echo Unit is masked. >&2; exit 1');

@@ -7,7 +7,7 @@ import {
   type TaskAnswer,
   type TaskKind,
 } from '../../core/messages/node-tasks.ts';
-import { CANNOT_RELOAD, formatReloadScript } from '../../system/reload-unit.ts';
+import { CANNOT_RELOAD, formatReloadScript, RELOAD_REJECTED } from '../../system/reload-unit.ts';
 import { AgentProcess, type ExitResult, type Program } from './agent-process.ts';
 
 const ENVIRONMENT = { PATH: '/usr/bin:/bin' };
@@ -25,6 +25,7 @@ export const reloadUnit = (unit: string, environment = ENVIRONMENT): Promise<Tas
       status === CANNOT_RELOAD
         ? `the unit ${unit} has no ExecReload=, so it needs a restart`
         : `the reload of ${unit} has failed: ${findFirstLine(stderr)}`,
+    refusals: { [CANNOT_RELOAD]: 'unsupported', [RELOAD_REJECTED]: 'invalid' },
   });
 
 /** A restart, because a check that is running may have begun before the repair. It ends when the result is stored. */
@@ -40,17 +41,21 @@ interface Readers {
   /** Gets the output of a success. Default: the task is done. */
   readonly readAnswer?: (stdout: string) => TaskAnswer;
   readonly describeFailure: (result: ExitResult) => string;
+  /** By the exit status. Default: `failed`. */
+  readonly refusals?: Readonly<Record<number, Parameters<typeof refuseTask>[0]>>;
 }
 
 /** Never rejects. After the time limit, a job continues in systemd. */
 export function runTask(
   kind: Exclude<TaskKind, 'log'>,
   program: Program,
-  { readAnswer = () => ({ kind: 'done' }), describeFailure }: Readers,
+  { readAnswer = () => ({ kind: 'done' }), describeFailure, refusals }: Readers,
 ): Promise<TaskAnswer> {
   const { promise, resolve, reject } = Promise.withResolvers<TaskAnswer>();
   const judge = (result: ExitResult): TaskAnswer =>
-    result.status === 0 ? readAnswer(result.stdout) : refuseTask('failed', describeFailure(result));
+    result.status === 0
+      ? readAnswer(result.stdout)
+      : refuseTask(refusals?.[result.status ?? 1] ?? 'failed', describeFailure(result));
   const child = new AgentProcess(program, {
     exited: result => resolve(Promise.try(judge, result)),
     failed: reject,

@@ -47,7 +47,7 @@ async function request<Reply>(line: string, { query, body, version }: RequestOpt
   const reply = await response.json().catch(reportNoAnswer);
   if (response.ok) return reply;
   if (response.status === 401) disconnect();
-  throw new Error(describeRefusal(reply));
+  throw new Error(describeRefusal(reply), { cause: reply });
 }
 
 let worker: Worker | undefined;

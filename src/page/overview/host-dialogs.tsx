@@ -1,8 +1,8 @@
 /** The dialogs for work on a host: its check, the reload of a unit, and the commands that need root. */
 
 import { type ReactNode, useState } from 'react';
+import type { UnitPlace } from '../../core/cib/reload-failures.ts';
 import type { NodeSummary } from '../../core/health/overview.ts';
-import { parseFailedReload, type UnitPlace } from '../../planning/failed-reload.ts';
 import { backend, useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';
 import { Command } from '../parts/command.tsx';
@@ -101,12 +101,12 @@ export function ReloadDialog({ resource }: { readonly resource: string }): React
   };
 
   const offerLog = (error: Error): void => {
-    const failure = parseFailedReload(error.message);
+    const failure = (error.cause as { readonly log?: UnitPlace } | undefined)?.log;
     if (failure === undefined) throw error;
 
     dialogStore.set(
       <Dialog title={title} manual={RELOAD_MANUAL}>
-        <p role="alert">{failure.text}.</p>
+        <p role="alert">{error.message}.</p>
         <p>
           The log of {failure.resource} on {failure.node} can have the reason.{' '}
           <LogButton resource={failure.resource} node={failure.node} />

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster, startServer } from '../../../test/support/clusters/simulated-server.ts';
+import { answerNextTask } from '../../../test/support/clusters/task-answers.ts';
+import { refuseTask } from '../../core/messages/node-tasks.ts';
 import { createToken } from '../tokens.ts';
 
 const [viewer, operator] = (['view', 'operate'] as const).map(role =>
@@ -35,6 +37,26 @@ test('each instance of a clone is reloaded', async context => {
     reloaded.map(({ node }) => node).sort(),
     cluster.world.nodes.map(({ member }) => member.name).sort(),
   );
+});
+
+test('a rejected reload names its log, and warns until the next good one; a unit without a reload does neither', async context => {
+  const { call, settle } = await startServer(context, cluster);
+  const reload = async (refusal?: 'invalid' | 'unsupported') => {
+    if (refusal) answerNextTask(cluster.world.findNode('hamper'), refuseTask(refusal, 'no.'));
+    const { status, body } = await call('POST resources/store/reload', as(operator));
+    await settle();
+    const { problems } = (await call('GET status')).body;
+    const warnings = problems.flatMap(({ kind, text }) => (kind === 'failed-reload' ? text : []));
+    return { status, log: body.log, warnings };
+  };
+
+  assert.deepEqual(await reload('unsupported'), { status: 409, log: undefined, warnings: [] });
+  assert.deepEqual(await reload('invalid'), {
+    status: 409,
+    log: { resource: 'shop', node: 'hamper' },
+    warnings: ['The last reload of shop on hamper has failed'],
+  });
+  assert.deepEqual(await reload(), { status: 200, log: undefined, warnings: [] });
 });
 
 for (const [path, status, message] of [

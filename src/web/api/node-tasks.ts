@@ -3,11 +3,12 @@
 import { z } from 'zod';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { readNodeChecks } from '../../core/cib/node-checks.ts';
+import { createFailureDeletion, createFailureWrite, type UnitPlace } from '../../core/cib/reload-failures.ts';
 import { describeFindingsOf, listHostNodes } from '../../core/health/node-checks.ts';
 import { listPrimitiveIds } from '../../core/health/ties.ts';
+import type { ClientReply } from '../../core/messages/client.ts';
 import { findNodeByName, nodeName, resourceId } from '../../core/model/names.ts';
 import { listActiveUnits } from '../../planning/active-units.ts';
-import { describeFailedReload, type UnitPlace } from '../../planning/failed-reload.ts';
 import {
   type Caller,
   findClientAddress,
@@ -15,7 +16,7 @@ import {
   readWholeState,
   requireAnyWriteAccess,
 } from '../access.ts';
-import { ApiError, expectSuccess, reportMissing } from '../errors.ts';
+import { ApiError, expectSuccess, LoggedError, reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';
 import { COMMIT_OPTIONS, NAME } from './schemas.ts';
 
@@ -60,14 +61,35 @@ async function reloadUnits(caller: Caller, id: string, reason: string | undefine
     const request = { kind: 'reload', resource: resourceId(resource), node: nodeName(node) } as const;
     const reply = await cluster.request(request, user);
     // A bad configuration must not reach the other instances of a clone.
-    if (!reply.ok) {
-      const message = describeFailedReload({ resource, node }, reply.message, reloaded);
-      await history.addRequest(user, { text: '', details: message, subjects: [], hasFailed: true });
-      expectSuccess({ ...reply, message });
-    }
+    if (!reply.ok) await reportFailedReload(caller, { resource, node }, reply, reloaded);
+
+    await cluster.query({ kind: 'cib', ...createFailureDeletion({ resource, node }) });
     reloaded.push({ resource, node });
   }
   return { reloaded };
+}
+
+/** Always throws. */
+async function reportFailedReload(
+  { cluster, history, user }: Caller,
+  place: UnitPlace,
+  reply: Extract<ClientReply, { readonly ok: false }>,
+  reloaded: readonly UnitPlace[],
+): Promise<void> {
+  // The reason can end with a sentence of `systemctl`.
+  const message = [
+    `${place.node}: ${reply.message.replace(/\.$/, '')}`,
+    ...reloaded.map(({ resource, node }) => `${resource} is reloaded on ${node}`),
+  ].join('; ');
+  await history.addRequest(user, { text: '', details: message, subjects: [], hasFailed: true });
+
+  // The program of a rejected reload still serves, so no monitor would report its bad file.
+  const isRejected = reply.refusal === 'invalid';
+  if (isRejected) await cluster.query({ kind: 'cib', ...createFailureWrite(place) });
+
+  // Any other refusal has not reached the program, so its log has nothing about it.
+  if (isRejected || reply.refusal === 'failed') throw new LoggedError(message, place);
+  expectSuccess({ ...reply, message });
 }
 
 async function checkNode(caller: Caller, givenName: string) {

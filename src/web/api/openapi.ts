@@ -5,7 +5,15 @@ import { ERRORS } from '../errors.ts';
 import { API_PATH, defineRoute, type Route } from './route.ts';
 import { PROBLEM } from './schemas.ts';
 
-const ERROR = z.strictObject({ code: z.string(), message: z.string(), problems: z.array(PROBLEM) });
+const ERROR = z.strictObject({
+  code: z.string(),
+  message: z.string(),
+  problems: z.array(PROBLEM),
+  log: z
+    .strictObject({ resource: z.string(), node: z.string() })
+    .optional()
+    .describe('the log that can have the cause'),
+});
 
 export const createDescriptionRoute = (routes: readonly Route[]): Route =>
   defineRoute({

@@ -30,6 +30,7 @@ import { reloadRulesOf } from './metadata.ts';
 import { changeTimeAfterPeers } from './migration-protocol.ts';
 import { expireOrderQueue } from './order-queue.ts';
 import { agentOf, listUnwrittenOrders, SUCCESS } from './orders.ts';
+import { clearReloadFailure } from './reload-failures.ts';
 import { shareParameters } from './service-parameters.ts';
 import { findShutdownTime } from './shutdown.ts';
 
@@ -68,6 +69,7 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   }
 
   recordResult(turn, result);
+  if (action.operation === 'start' && isSuccess(result)) clearReloadFailure(turn, action.resource);
 }
 
 /**
