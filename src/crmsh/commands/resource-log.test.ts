@@ -37,6 +37,26 @@ primitive mail ocf:pacemaker:Dummy; group site ip shop mail; location site-home 
   assert.match((await readHeading(site, 'resource log site')) ?? '', / of ip on b:$/);
 });
 
+test('the log of a stateless service is that of the host with its address, and the name of its unit gets a hint', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure(`primitive front-unit systemd:haproxy; clone front front-unit
+primitive front-ip ocf:heartbeat:IPaddr2 params ip=192.0.2.7; colocation with-unit inf: front-ip front`);
+  for (const node of ['a', 'b']) {
+    site.cluster.configure(`location front-home front-ip inf: ${node}`);
+    site.cluster.run(30_000);
+    assert.match(
+      (await readHeading(site, 'resource log front')) ?? '',
+      new RegExp(` of front-unit on ${node}:$`),
+    );
+  }
+
+  for (const unit of ['haproxy', 'haproxy.service'])
+    assert.equal(
+      (await site.crm(`resource log ${unit}`)).errors,
+      `ERROR: resource ${unit} does not exist; that unit belongs to the resource front-unit\n`,
+    );
+});
+
 test('a wrong operand or an offline node is named', async () => {
   const site = new ProcedureSite(3);
   site.cluster.configure('primitive unused ocf:pacemaker:Dummy meta target-role=Stopped');
