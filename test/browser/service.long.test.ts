@@ -150,7 +150,7 @@ async function reloadUnit({ page, cluster }: Scene): Promise<void> {
   await page.keyboard.press('Escape');
 
   await press(page, 'Reload…');
-  await page.getByText('crm resource reload shop').waitFor();
+  await page.getByText('crm resource reload shop', { exact: true }).waitFor();
   await inspect(page, 'reload');
   await press(page, 'Reload');
   await page.getByText('shop-unit is reloaded on n2.').waitFor();

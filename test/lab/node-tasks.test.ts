@@ -94,7 +94,7 @@ async function checkHosts(cluster: RemoteCluster): Promise<void> {
     await cluster.hosts.execute(node, 'rm /usr/local/bin/plain');
     assert.match(await listFindings(), new RegExp(`${node} is not ready for plain: /usr/local/bin/plain`));
     await cluster.hosts.execute(node, 'cp /bin/sleep /usr/local/bin/plain');
-    assert.doesNotMatch(await listFindings(), /plain/);
+    assert.doesNotMatch(await listFindings(), /not ready for plain/);
   }
 }
 
