@@ -142,11 +142,12 @@ export async function applyClusterSettings(context: Context): Promise<void> {
   }
 }
 
-/** A read of `pg_file_settings` updates `pending_restart` in its session. */
+/** A read of `pg_file_settings` updates `pending_restart` in its session. That flag outlasts a line that was added and deleted again. */
 const READ_EFFECT = `SELECT coalesce(jsonb_object_agg(lower(own.name), later.sourcefile ORDER BY later.seqno), '{}')
   FROM pg_file_settings own JOIN pg_file_settings later ON lower(later.name) = lower(own.name) AND later.seqno > own.seqno
   WHERE own.sourcefile LIKE '%/conf.d/cluster.conf' AND later.setting <> own.setting;
-SELECT coalesce(jsonb_agg(name), '[]') FROM pg_settings WHERE pending_restart AND source NOT IN ('command line', 'override');`;
+SELECT coalesce(jsonb_agg(name), '[]') FROM pg_settings WHERE pending_restart AND source NOT IN ('command line', 'override')
+  AND (source = 'configuration file' OR lower(name) IN (SELECT lower(name) FROM pg_file_settings));`;
 
 /** Asks a running server once, and again while a setting has no effect. */
 export function inspectClusterSettings({ instance, run }: Context): void {

@@ -92,6 +92,7 @@ test('the settings of the cluster', REQUIRES_POSTGRESQL, async context => {
     await b.perform('stop');
     await b.perform('start');
     await site.settle();
+    await site.monitorUntil(() => readEffect(a)?.awaitsRestart.length === 0);
   });
 
   await context.test('stay in their file after the removal of the resource', async () => {

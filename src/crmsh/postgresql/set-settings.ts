@@ -129,12 +129,12 @@ const formatAnswers = (answers: readonly Answer[]): string =>
     .map(([text, group]) => `${group.map(({ node }) => node).join(', ')}: ${text}`)
     .join('\n');
 
-/** A value that a colleague has set meanwhile stays. Returns false. */
+/** A value that a colleague has set meanwhile stays. */
 async function takeBack(
   session: Session,
   { id, server, values, former }: Change,
   reason: string,
-): Promise<boolean> {
+): Promise<void> {
   session.error(reason);
   const isTakenBack = await changeConfiguration(
     session,
@@ -146,7 +146,7 @@ async function takeBack(
     },
     { isConfirmed: true },
   );
-  return session.error(
+  session.error(
     isTakenBack ? 'the change is taken back' : 'the change stays; "crm configure undo" takes it back',
   );
 }
@@ -181,10 +181,14 @@ async function tryOnStandby(session: Session, client: ProcedureClient, change: C
 async function followChange(session: Session, client: ProcedureClient, change: Change): Promise<boolean> {
   let answers = await awaitAnswers(client, change);
   const refusals = answers.filter(({ report }) => report?.refusal !== undefined);
-  if (refusals.length > 0)
-    return change.former.size > 0
-      ? takeBack(session, change, formatAnswers(refusals))
-      : session.error(formatAnswers(refusals));
+  if (refusals.length > 0) {
+    if (change.former.size === 0) return session.error(formatAnswers(refusals));
+
+    await takeBack(session, change, formatAnswers(refusals));
+    // Otherwise a repetition of the command could read this refusal again.
+    await awaitAnswers(client, change);
+    return false;
+  }
 
   const listPending = () => answers.flatMap(({ report }) => report?.effect?.awaitsRestart ?? []);
   if (listPending().some(name => change.former.has(name.toLowerCase()))) {
