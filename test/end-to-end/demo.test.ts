@@ -33,8 +33,17 @@ async function testFailures(context: TestContext, demo: RunningDemo): Promise<vo
 
   await context.test('a restart with a node stops only that copy of a clone', async () => {
     await demo.waitUntil('the cluster is idle', () => demo.isSettled());
-    const output = await demo.runTool('crm', ['resource', 'restart', 'clo-Ping', 'pannier']);
-    assert.match(output, /^Waiting for 1 resources? to stop:\n \* res-Ping/);
+    const readStart = (node: string): Promise<string> =>
+      demo.runTool('cibadmin', [
+        '--query',
+        '--xpath',
+        `//node_state[@uname='${node}']//lrm_resource[@id='res-Ping']/lrm_rsc_op[@operation='start']`,
+      ]);
+    const [own, other] = [await readStart('pannier'), await readStart('punnet')];
+
+    await demo.runTool('crm', ['resource', 'restart', 'clo-Ping', 'pannier']);
+    assert.notEqual(await readStart('pannier'), own);
+    assert.equal(await readStart('punnet'), other);
   });
 
   await context.test('a killed pacemakerd is restarted without touching services', async () => {
