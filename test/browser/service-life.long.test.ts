@@ -93,7 +93,7 @@ async function operateAndDelete(scene: Scene): Promise<void> {
 
   await openPanel(page);
   await press(page, 'Move…');
-  await page.getByRole('dialog').getByLabel('To', { exact: true }).selectOption(spare);
+  await page.getByRole('dialog').locator('select[name="node"]').selectOption(spare);
   await press(page, 'Show the plan');
   await commit(scene);
   assert.deepEqual(scene.takeActions(), ['stop shop-ip', 'start shop-ip']);
