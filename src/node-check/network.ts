@@ -2,6 +2,7 @@
 
 import { isIP, isIPv4 } from 'node:net';
 import { formatList } from '../core/base/text.ts';
+import { getIpParameter } from '../core/model/known-agents.ts';
 import { type InterfaceAddress, isInNetwork, parseAddresses } from '../observation/addresses.ts';
 import { listValues } from '../observation/observe.ts';
 import { normalizeAddress } from '../system/normalize-address.ts';
@@ -22,7 +23,7 @@ const NO_NETWORK_AGENTS =
   /^(?:Dummy|Stateful|Filesystem|LVM-activate|drbd|nfsserver|exportfs|nginx|apache|mysql|galera|redis|PostgreSQL|pgsql|pgsqlms)$/;
 
 export const getAddress = ({ parameters }: Subject): string =>
-  normalizeAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
+  normalizeAddress(getIpParameter(parameters) ?? '');
 
 export const isAddress = (service: Subject): boolean =>
   hasAgent(service, /^(?:IPaddr2?|IPv6addr)$/) &&

@@ -22,6 +22,7 @@ import { mayBeUnit } from '../core/model/known-agents.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { ENDING_OPERATIONS } from '../core/transition/actions.ts';
 import { attribute, idOf, walk, type XmlElement } from '../core/xml/element.ts';
 import { readApplyRecord } from './apply/record.ts';
 import { listActions, listDeletedResources, planStops } from './deletion-stops.ts';
@@ -233,8 +234,6 @@ function listUnstopped(
   });
   return reasons.slice(0, 1);
 }
-
-const ENDING_OPERATIONS = ['stop', 'demote', 'migrate_to'];
 
 /** A resource without stickiness can move to the node that becomes free. */
 function listDisturbed(input: ScheduleInput, after: XmlElement, id: string): readonly string[] {

@@ -10,7 +10,7 @@
 import { memoize } from '../base/memoize.ts';
 import { isConnectionAgent, nameConnectionAttribute } from '../model/connection-agents.ts';
 import { isGateAgent } from '../model/gate-agent.ts';
-import { isServiceAddress } from '../model/known-agents.ts';
+import { getIpParameter, isServiceAddress } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
 import {
@@ -228,5 +228,5 @@ const listIps = (
   listPrimitives(cib, top).flatMap(primitive => {
     if (primitive.agent === undefined || !isWanted(primitive.agent)) return [];
     const parameters = readParameters(cib, primitive);
-    return parameters.get('ip') ?? parameters.get('ipv6addr') ?? [];
+    return getIpParameter(parameters) ?? [];
   });

@@ -20,7 +20,7 @@ import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
-import { getFencingAction, toPlace } from '../transition/actions.ts';
+import { ENDING_OPERATIONS, getFencingAction, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { identifyAction } from '../transition/held-actions.ts';
 import { idOf, type XmlElement } from '../xml/element.ts';
@@ -134,8 +134,6 @@ const listDueAnyway = memoize((plan: Schedule): ReadonlySet<string> => {
 const listNewActions = (plan: Schedule, { transitions }: SettledCluster): readonly GraphAction[] =>
   transitions.flatMap(listExecutedActions).filter(action => !listDueAnyway(plan).has(identifyAction(action)));
 
-const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];
-
 function listInterrupted(
   status: ClusterStatus,
   actions: readonly GraphAction[],
@@ -144,7 +142,7 @@ function listInterrupted(
   const names = actions.flatMap(action => {
     const { resource, node } = toPlace(action);
     if (action.operation === 'stonith') return getFencingAction(action) === 'on' ? [] : node;
-    if (!INTERRUPTIONS.includes(action.operation)) return [];
+    if (!ENDING_OPERATIONS.includes(action.operation)) return [];
     const running = findActiveAt(status, { resource, node });
     return running === undefined || mayMove(running) ? [] : resource;
   });
@@ -225,6 +223,6 @@ export function isUndoneByRepeatedStop({ started, end }: Rehearsal): boolean {
   const { transitions } = settle(toInput(end, assumeRepeatedStops(end.cib)));
   return transitions
     .flatMap(listExecutedActions)
-    .filter(({ operation }) => INTERRUPTIONS.includes(operation))
+    .filter(({ operation }) => ENDING_OPERATIONS.includes(operation))
     .some(action => relatives.some(place => isSamePlace(place, toPlace(action))));
 }

@@ -24,7 +24,7 @@ import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { findLastRecord } from '../status/place-records.ts';
-import { toPlace } from '../transition/actions.ts';
+import { ENDING_OPERATIONS, toPlace } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -145,8 +145,7 @@ function isArrivalOnGoodNode(status: ClusterStatus, action: GraphAction, { resou
 }
 
 const ARRIVALS = ['start', 'promote'];
-const DEPARTURES = ['stop', 'demote', 'migrate_to'];
-const CHANGES = [...ARRIVALS, ...DEPARTURES];
+const CHANGES = [...ARRIVALS, ...ENDING_OPERATIONS];
 
 const listChanges = ({ transitions }: SettledCluster): readonly GraphAction[] =>
   transitions.flatMap(listExecutedActions).filter(({ operation }) => CHANGES.includes(operation));
@@ -209,10 +208,10 @@ export function awaitsCleanStops(plan: Schedule, { resource, node }: RecordedFai
     return false;
 
   const planned = listExecutedActions(plan)
-    .filter(({ operation }) => DEPARTURES.includes(operation))
+    .filter(({ operation }) => ENDING_OPERATIONS.includes(operation))
     .map(toPlace);
   const running = [...status.resourceById.values()]
-    .filter(({ pendingAction = '' }) => DEPARTURES.includes(pendingAction))
+    .filter(({ pendingAction = '' }) => ENDING_OPERATIONS.includes(pendingAction))
     .map(part => ({ resource: getPlaceId(part), node: part.pendingNode?.name ?? '' }));
   // The repetition of a failed stop is no clean stop, and may never succeed.
   const leaving = [...planned, ...running].filter(

@@ -1,6 +1,6 @@
 /** The addresses under which clients reach the services. */
 
-import { isServiceAddress } from '../model/known-agents.ts';
+import { getIpParameter, isServiceAddress } from '../model/known-agents.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 
@@ -15,5 +15,5 @@ const isDemoAddress = ({ agent }: ResourceStatus): boolean =>
 export function readServiceAddress(status: ClusterStatus, resource: ResourceStatus): string | undefined {
   if (!isAddress(resource) && !isDemoAddress(resource)) return undefined;
   const parameters = readParameters(status, resource, resource.activeOn[0]);
-  return parameters.get('ip') ?? parameters.get('ipv6addr');
+  return getIpParameter(parameters);
 }

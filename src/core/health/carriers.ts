@@ -1,6 +1,7 @@
 /** The agent of an address reports success as long as the interface has the address, even without a cable. */
 
 import { memoize } from '../base/memoize.ts';
+import { getIpParameter } from '../model/known-agents.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import { listFailedTests } from '../scheduler/explain/connectivity.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -21,7 +22,7 @@ const listByAgent = (status: ClusterStatus, type: RegExp): readonly ResourceStat
 
 function readAddress(status: ClusterStatus, service: ResourceStatus): string | undefined {
   const parameters = readParameters(status, service, undefined);
-  return parameters.get('ip') ?? parameters.get('ipv6addr');
+  return getIpParameter(parameters);
 }
 
 const findWatchedAddress = (status: ClusterStatus, watch: ResourceStatus, node: NodeStatus) =>

@@ -5,6 +5,7 @@ import { formatList } from '../base/text.ts';
 import { md5Of } from '../cib/digest.ts';
 import { type HostFinding, INCOMPLETE, type NodeCheck, readNodeChecks } from '../cib/node-checks.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { getIpParameter } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { hideValue } from '../model/secrets.ts';
 import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
@@ -184,7 +185,7 @@ function isLinkBack(status: ClusterStatus, address: ResourceStatus, { node, link
     const parameters = readParameters(status, watch, node);
     const { attribute: name, fullValue } = readConnectionTest(watch, parameters);
     const isSameLink = parameters.has('ip')
-      ? parameters.get('ip') === (own.get('ip') ?? own.get('ipv6addr'))
+      ? parameters.get('ip') === getIpParameter(own)
       : link !== undefined && parameters.get('interface') === link;
     return isSameLink && node.attributes.get(name) === fullValue;
   });

@@ -66,6 +66,10 @@ export function classifyAgent({ standard, provider = '', type }: Agent): AgentKi
 export const isServiceAddress = (agent: Agent): boolean =>
   classifyAgent(agent) === 'address' && agent.type !== 'IPsrcaddr';
 
+/** `IPv6addr` has its own name for this parameter. */
+export const getIpParameter = (parameters: ReadonlyMap<string, string>): string | undefined =>
+  parameters.get('ip') ?? parameters.get('ipv6addr');
+
 /** The class `service` stands for a unit on a host with systemd. */
 export const mayBeUnit = ({ standard }: Agent): boolean => standard === 'systemd' || standard === 'service';
 

@@ -6,7 +6,7 @@
 import { formatSeconds } from '../../core/base/duration-text.ts';
 import { formatList } from '../../core/base/text.ts';
 import { listCompanions, listPrimitiveIds } from '../../core/health/ties.ts';
-import { isServiceAddress } from '../../core/model/known-agents.ts';
+import { getIpParameter, isServiceAddress } from '../../core/model/known-agents.ts';
 import { getDisplayId, getTopResource } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
@@ -54,7 +54,7 @@ export function listAddressesOn(status: ClusterStatus, node: string): readonly S
 
   return addresses.flatMap(address => {
     const parameters = readParameters(status, address, undefined);
-    const ip = parameters.get('ip') ?? parameters.get('ipv6addr');
+    const ip = getIpParameter(parameters);
     const tied = listCompanions(status, address.id);
     const programs = others.filter(resource => tied.has(getDisplayId(resource)));
     if (ip === undefined) return [];

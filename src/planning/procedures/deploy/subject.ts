@@ -14,6 +14,7 @@ import { isChanging, listPlannedActions } from '../../../core/rehearsal/timeline
 import type { ScheduleInput } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
+import { ENDING_OPERATIONS } from '../../../core/transition/actions.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../../core/xml/element.ts';
 import { formatNames } from '../../names.ts';
 import { listServicesWithData } from '../bad-release.ts';
@@ -108,7 +109,7 @@ export function findDisturbance(
   const listAffected = (cib: XmlElement): readonly string[] =>
     lookAhead(input, cib)
       .transitions.flatMap(transition => listPlannedActions(transition))
-      .filter(action => isChanging(action) && ['stop', 'demote', 'migrate_to'].includes(action.operation))
+      .filter(action => isChanging(action) && ENDING_OPERATIONS.includes(action.operation))
       .filter(({ resource }) => !isPartOf(input, subject, resource) && !isCompanion(cib, resource))
       .flatMap(({ resource }) => findServiceParts(cib, resource)?.id ?? []);
 
