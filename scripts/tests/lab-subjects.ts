@@ -72,6 +72,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'verified-stops': 3,
   'virtual-machines': 5.5,
   web: 0.5,
+  'web-sessions': 2,
 };
 
 export const ALWAYS: readonly string[] = ['guide', 'package', 'remote'];
@@ -124,7 +125,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/host src/programs src/system', 'broken-host restarts upgrade'],
   ['agents/ocf/pacemaker/gate', 'gate'],
   ['agents', 'agents-manual own-application'],
-  ['src/web src/core/api', 'web page-day'],
+  ['src/web src/core/api', 'web web-sessions page-day'],
   ['src/page scripts/build-page.ts scripts/build-manual.ts', 'page-day web'],
   ['packaging bin scripts package.json package-lock.json', 'installation upgrade'],
   ['test/lab/program', 'program'],

@@ -20,8 +20,8 @@ export const LAUNCH_OPTIONS = {
   args: ['--no-sandbox', '--no-proxy-server', '--disable-gpu'],
 };
 
-export async function launchBrowser(context: TestContext): Promise<Browser> {
-  const browser = await chromium.launch(LAUNCH_OPTIONS);
+export async function launchBrowser(context: TestContext, ...args: readonly string[]): Promise<Browser> {
+  const browser = await chromium.launch({ ...LAUNCH_OPTIONS, args: [...LAUNCH_OPTIONS.args, ...args] });
   context.after(() => browser.close());
   return browser;
 }

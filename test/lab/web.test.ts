@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
-
-const OPEN_TO_NETWORK = `mkdir -p /etc/systemd/system/pacemaker-web.service.d
-printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/pacemaker-web --address 0.0.0.0\\n' >/etc/systemd/system/pacemaker-web.service.d/open.conf
-[ -s /etc/corosync/authkey ] || echo 'the same key on all nodes' >/etc/corosync/authkey
-systemctl daemon-reload && systemctl start pacemaker-web`;
+import { OPEN_TO_NETWORK } from './web-server.ts';
 
 const CURL =
   'curl -sS --noproxy "*" --cacert /var/lib/pacemaker-web/authority.pem -b /tmp/cookies -c /tmp/cookies';
