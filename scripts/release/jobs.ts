@@ -74,6 +74,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/clients': { needs: [needPackages('socat net-tools')], minutes: 20 },
   'lab/company-hosts': { minutes: 12 },
   'lab/database-crashes': { minutes: 15 },
+  'lab/deployments': { minutes: 10 },
   'lab/false-alarms': { minutes: 15 },
   'lab/fast-fencing': { minutes: 24 },
   'lab/gate': { variables: 'ROUNDS=20', minutes: 8 },
