@@ -30,6 +30,11 @@ const FORMS: readonly (readonly [pattern: RegExp, toAction: (subject: string) =>
   [/^crm site ticket activate (\S+)$/, subject => toStep('activate', subject)],
   [/^stonith_admin --confirm[ =](\S+)$/, subject => toStep('confirm', subject)],
   [/^stonith_admin --history (\S+)$/, () => ({ kind: 'fencing-history' })],
+  [
+    /^crm resource log (\S+) \S+$/,
+    resource => ({ kind: 'name', words: `“Log” in the panel of ${resource}` }),
+  ],
+  [/^crm configure undo$/, () => ({ kind: 'name', words: '“Undo” on the page History' })],
   [/^crm cluster health$/, () => ({ kind: 'check' })],
   [/^crm node online$/, () => ({ kind: 'name', words: '“End standby”' })],
   [/^crm configure monitor$/, () => ({ kind: 'name', words: '“Operations”, under “More” in its panel,' })],
