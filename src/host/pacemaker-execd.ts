@@ -18,6 +18,7 @@ import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
 import { ConnectionReset } from './watch/connection-reset.ts';
+import { thawBeforeStop } from './watch/frozen-volume.ts';
 import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 import { WriteTests } from './watch/write-tests.ts';
@@ -92,7 +93,10 @@ export class PacemakerExecd {
         void this.#agents.spawn(
           effect,
           create => this.#parts.runAgent(effect, create),
-          () => this.#resets.beforeAgent(effect),
+          async () => {
+            await thawBeforeStop(effect, log);
+            await this.#resets.beforeAgent(effect);
+          },
         );
       },
       watch: service => this.#services.watch(service),

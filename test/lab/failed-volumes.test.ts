@@ -1,6 +1,7 @@
 /** `verify-writes` with the recipe `filesystem` and the distribution's agent, on a cluster node and on a remote node. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
+import { closeSync, constants, openSync } from 'node:fs';
 import { waitUntil } from './hosts.ts';
 import { type RemoteCluster, testWithRemotes } from './remote-cluster.ts';
 
@@ -110,6 +111,23 @@ async function checkPatience(cluster: RemoteCluster): Promise<void> {
   assert.equal(await readTimes(), times, 'a backup with tar would fail');
 }
 
+/** The kernel keeps a file system that is unmounted while it is frozen, and then refuses to open its disk exclusively. */
+async function checkFrozenStop(cluster: RemoteCluster): Promise<void> {
+  for (const [id, host, seconds] of [
+    ['snapshot', MEMBER, 0],
+    ['far-snapshot', REMOTE, 0],
+    // The test of a monitor then waits in the kernel, and keeps the mount busy.
+    ['long-snapshot', MEMBER, 25],
+  ] as const) {
+    const device = await addVolume(cluster, id, host);
+    await cluster.settle();
+    await cluster.hosts.execute(host, `fsfreeze -f /srv/${id} && sleep ${seconds}`);
+    await cluster.run(`crm --wait resource stop ${id}`);
+    closeSync(openSync(device, constants.O_RDONLY | constants.O_EXCL));
+  }
+  assert.deepEqual(await cluster.readFailures(), []);
+}
+
 testWithRemotes(
   'a volume that takes no writes',
   { kind: 'ours', members: 2, remotes: 1 },
@@ -121,6 +139,9 @@ testWithRemotes(
 
     await cluster.check(context, 'a full, frozen or intentionally read-only volume restarts nothing', () =>
       checkPatience(cluster),
+    );
+    await cluster.check(context, 'the stop of a frozen volume releases its disk', () =>
+      checkFrozenStop(cluster),
     );
     await cluster.check(context, 'a volume that has failed is mounted again', () =>
       checkRecoveries(cluster, context),
