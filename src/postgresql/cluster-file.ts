@@ -5,6 +5,7 @@
  * The undo of a setting needs no login and no running server.
  */
 import { createHash } from 'node:crypto';
+import { readdirSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
@@ -14,14 +15,15 @@ import {
   type SettingsReport,
 } from '../core/postgresql/cluster-settings.ts';
 import type { Context } from './context.ts';
-import { hasUsableData } from './data-folder.ts';
+import { hasUsableData, readControl } from './data-folder.ts';
 import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log, logDecision } from './log.ts';
 import { runProgram } from './programs.ts';
 import { query } from './queries.ts';
 import { findPostmaster, reloadServer } from './server.ts';
-import { formatSettings, readSettingsFile } from './settings-file.ts';
+import { listLoweredLimits } from './settings-audit.ts';
+import { formatSettings, readSettingsFile, unlessUnreadable } from './settings-file.ts';
 
 const HEADER = '# The cluster writes this file. Change it with "crm service set".\n';
 
@@ -60,11 +62,19 @@ function checkValues({ instance, run }: Context, settings: ClusterSettings): voi
   try {
     runProgram(instance, ['postgres', '-C', 'port', '-D', instance.configuration, option]);
   } catch (error) {
+    // Only the last two lines are left, and a hint then takes the place of the one with the name.
     const text = describeError(error);
-    throw new Error(/LOG: +(.*?)(?: in file "|; \d{4}-|$)/.exec(text)?.[1] ?? text);
+    throw new Error(/(?:LOG|HINT): +(.*?)(?: in file "|; \d{4}-|$)/.exec(text)?.[1] ?? text);
   } finally {
     run.delete('candidate.conf');
   }
+}
+
+/** A server does not start with more slots than this limit. A standby can have fewer, so the trial there proves nothing. */
+function checkSlotLimit({ data }: Instance, { max_replication_slots: limit }: ClusterSettings): void {
+  const count = readdirSync(join(data, 'pg_replslot')).length;
+  if (limit !== undefined && Number(limit) < count)
+    throw new Error(`max_replication_slots must be at least ${count}, the number of its slots`);
 }
 
 /** Returns the settings to write now. Only a running server can test a library for sessions, so until then the former one stays. */
@@ -96,6 +106,7 @@ function writeFile(context: Context, wanted: ClusterSettings): boolean {
 
   checkPlace(instance);
   checkValues(context, wanted);
+  checkSlotLimit(instance, wanted);
   const settings = checkLibraries(context, wanted);
   const text = `${HEADER}${formatSettings(settings)}`;
   if (text !== present) writeDurably(path, text, 0o640);
@@ -158,12 +169,14 @@ export function inspectClusterSettings({ instance, run }: Context): void {
   const isComplete = effect?.awaitsRestart.length === 0 && Object.keys(effect.overridden).length === 0;
   if (effect !== undefined && (isComplete || uptime() < until)) return;
 
-  const [overridden, awaitsRestart] = query(instance, READ_EFFECT)
+  const [overridden, pending] = query(instance, READ_EFFECT)
     .trim()
     .split('\n')
     .map(line => JSON.parse(line));
+  const lowered = unlessUnreadable(() => listLoweredLimits(instance, readControl(instance).limits)) ?? [];
+  const awaitsRestart = pending.filter((name: string) => !lowered.includes(name));
   run.update({
-    settings: { ...last, until: uptime() + RETRY_SECONDS, effect: { awaitsRestart, overridden } },
+    settings: { ...last, until: uptime() + RETRY_SECONDS, effect: { awaitsRestart, overridden, lowered } },
   });
 }
 

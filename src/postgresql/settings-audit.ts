@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
-import { hasUsableData, readControl } from './data-folder.ts';
+import { type Control, hasUsableData, readControl } from './data-folder.ts';
 import { isRoleFile } from './hand-start.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { readConfigured } from './programs.ts';
@@ -91,15 +91,19 @@ function logsIntoData(instance: Instance): boolean {
   return `${folder}/`.startsWith(`${instance.data}/`);
 }
 
+/** The limits that the files set lower than the data have them. A start by the agent keeps the higher value. */
+export const listLoweredLimits = (instance: Instance, limits: Control['limits']): readonly string[] =>
+  Object.entries(limits).flatMap(([name, value]) =>
+    Number(readConfigured(instance, name)) < value ? name : [],
+  );
+
 export function auditSettings(instance: Instance): SettingsAudit {
   const read = (name: string): string => readConfigured(instance, name);
   const values = unlessUnreadable(() => EQUAL_SETTINGS.map(name => [name, read(name)] as const));
   // The facts of the copy have the server's error.
   if (values === undefined) return { settings: {}, pendingSettings: [], archives: false };
   const limits = (hasUsableData(instance) && unlessUnreadable(() => readControl(instance).limits)) || {};
-  const loweredLimits = Object.entries(limits).flatMap(([name, value]) =>
-    Number(read(name)) < value ? name : [],
-  );
+  const loweredLimits = listLoweredLimits(instance, limits);
   const files = unlessUnreadable(() => queryFiles(instance));
   // Of the options of the agent's command, only a limit can give way to the files.
   const pending = (files?.pending ?? []).filter(({ name, source }) =>

@@ -46,7 +46,13 @@ for (const [title, constraints, attributeOfC, expected] of [
       isDelayed: isDelayed && node === 'c',
     }));
     const senders = db.peers.map(({ node }) => ({ name: node, state: 'streaming', flushed: 256 }));
-    const facts = { position, senders, flushed: 256, standbyNames: '"c"' } as unknown as ServerFacts;
+    const facts = {
+      position,
+      senders,
+      flushed: 256,
+      standbyNames: '"c"',
+      failoverSlots: [],
+    } as unknown as ServerFacts;
     const choose = async () =>
       (await chooseStandby(db.context, await cluster.read(), facts, undefined)).wanted;
     assert.equal(await choose(), expected);
@@ -54,4 +60,26 @@ for (const [title, constraints, attributeOfC, expected] of [
     assert.equal(await choose(), expected, 'the answer is stored');
     context.mock.method(cluster, 'readEpoch', async () => 'later');
     assert.equal(await choose(), isDelayed ? 'b' : 'c', 'a new configuration needs a new answer');
+  });
+
+const READY = [{ name: 'feed', isReady: true }];
+
+for (const [title, copiesOfB, copiesOfC, expected] of [
+  ['changes to the one with a copy of a logical slot', READY, undefined, 'b'],
+  ['changes if its own copy is only temporary', READY, [{ name: 'feed', isReady: false }], 'b'],
+  ['stays if both have a copy', READY, READY, 'c'],
+  ['stays if the other copy is of a dropped slot', [{ name: 'former', isReady: true }], undefined, 'c'],
+] as const)
+  test(`the synchronous standby ${title}`, async context => {
+    const db = createCopy(context);
+    const { cluster } = db.context;
+    context.mock.method(cluster, 'wouldPromote', async () => true);
+    const position = onFirstTimeline(256);
+    db.peers = [
+      { node: 'b', state: 'standby', position, slotCopies: copiesOfB },
+      { node: 'c', state: 'standby', position, slotCopies: copiesOfC },
+    ];
+    const senders = db.peers.map(({ node }) => ({ name: node, state: 'streaming', flushed: 256 }));
+    const facts = { position, senders, flushed: 256, standbyNames: '"c"', failoverSlots: [{ name: 'feed' }] };
+    assert.equal((await chooseStandby(db.context, await cluster.read(), facts, undefined)).wanted, expected);
   });

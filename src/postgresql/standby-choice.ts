@@ -55,6 +55,12 @@ export async function isPromotable({ run, cluster }: Context, node: string): Pro
   return next.isPromotable;
 }
 
+/** The logical slots of the primary that a promotion of this standby would lose. */
+function countMissingSlots({ peers }: Reading, { failoverSlots }: ServerFacts, standby: string): number {
+  const copies = peers.find(({ node }) => node === standby)?.slotCopies ?? [];
+  return failoverSlots.filter(({ name }) => !copies.some(copy => copy.name === name && copy.isReady)).length;
+}
+
 export async function chooseStandby(
   context: Context,
   reading: Reading,
@@ -65,10 +71,12 @@ export async function chooseStandby(
   const isDelayed = (name: string): boolean =>
     reading.peers.some(peer => peer.node === name && peer.isDelayed);
   // A delayed standby is last: its promotion is slow, and ends its protection against mistakes.
+  // A standby that has returned gets no copy of a slot while its consumer is away, which can last for days.
   // During a change of the standby, no node can take over. So the present one is first among the others.
   const candidates = listCandidates(context, reading, facts).toSorted(
     (left, right) =>
       Number(isDelayed(left)) - Number(isDelayed(right)) ||
+      countMissingSlots(reading, facts, left) - countMissingSlots(reading, facts, right) ||
       Number(right === awaited) - Number(left === awaited),
   );
   const [first] = candidates;

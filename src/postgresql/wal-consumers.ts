@@ -217,7 +217,7 @@ function describeSlots(
   updateSideFile(instance, 'logical-slots', names);
   if (asPrimary !== undefined) return formatHeldSlots(listHeldSlots(asPrimary, peers));
   const texts = asFollower === undefined ? [] : listStraySlots(asFollower, successor).map(describeIdleSlot);
-  const remedy = `create them there, or delete ${getSidePath(instance, 'logical-slots')}`;
+  const remedy = `their consumers have missed changes: create the slots there and copy the consumers' data anew, or delete ${getSidePath(instance, 'logical-slots')}`;
   if (successor !== undefined && names !== '')
     texts.unshift(`the primary ${successor.node} lacks its logical slots ${names}; ${remedy}`);
   return texts.length === 0 ? undefined : `left: ${texts.join('; ')}`;

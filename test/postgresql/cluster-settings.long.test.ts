@@ -43,6 +43,7 @@ test('the settings of the cluster', REQUIRES_POSTGRESQL, async context => {
   for (const [name, value, reason] of [
     ['wrok_mem', '1MB', /^unrecognized configuration parameter "wrok_mem"$/],
     ['maintenance_work_mem', 'plenty', /^invalid value for parameter "maintenance_work_mem"/],
+    ['temp_buffers', '16mb', /^Valid units for this parameter are .*"MB"/],
     ['application_name', "x'\nport = '1", /syntax error/],
     ['synchronous_standby_names', 'nobody', /belongs to the agent/],
     ['include', '/dev/null', /no name of a setting/],
@@ -74,6 +75,21 @@ test('the settings of the cluster', REQUIRES_POSTGRESQL, async context => {
       await awaitValue('session_preload_libraries', 'auto_explain');
     },
   );
+
+  await context.test('are refused with fewer slots than a node has', async () => {
+    a.sql("SELECT pg_create_physical_replication_slot('backup')");
+    set('max_replication_slots', '0');
+    await site.monitorUntil(() => /max_replication_slots must be at least 1/.test(readRefusal(a)));
+    set('max_replication_slots');
+    await site.monitorUntil(() => readRefusal(a) === '');
+  });
+
+  await context.test('are reported if no start by the agent would lower a limit', async () => {
+    set('max_locks_per_transaction', '10');
+    await site.monitorUntil(() => readEffect(a)?.lowered?.includes('max_locks_per_transaction') === true);
+    assert.deepEqual(readEffect(a)?.awaitsRestart, []);
+    set('max_locks_per_transaction');
+  });
 
   await context.test('are reported if they await a restart, or are overridden', async () => {
     a.sql("ALTER SYSTEM SET work_mem = '8MB'");

@@ -129,6 +129,36 @@ test('a subscriber misses no row', REQUIRES_POSTGRESQL_17, async context => {
     await awaitCopies(primary, ...listStandbys());
   });
 
+  await context.test('if the synchronous standby has no copy, because the subscriber is away', async () => {
+    const [former, holder] = [primary, findSynchronous()];
+    const lacking = listStandbys().find(host => host !== holder) ?? assert.fail();
+    const awaitSynchronous = ({ name }: Host) =>
+      site.monitorUntil(() => site.recorded === `${former.name} ${name}`);
+    subscriber.control('stop');
+    write();
+    // As after a new copy of the data.
+    await lacking.perform('stop');
+    lacking.shell('rm -r data/pg_replslot/feed');
+    await lacking.perform('start');
+
+    await holder.perform('stop');
+    await awaitSynchronous(lacking);
+    await holder.perform('start');
+    await awaitSynchronous(holder);
+
+    write();
+    await former.losePower();
+    await holder.perform('promote', { timeout: '20000' });
+    primary = holder;
+    await site.settle();
+    subscriber.control('start');
+    await awaitDelivery();
+
+    await former.perform('start');
+    await site.settle();
+    await awaitCopies(primary, ...listStandbys());
+  });
+
   for (const fault of ['crash', 'freeze'])
     await context.test(`after a ${fault} of the primary`, async () => {
       const [former, successor] = [primary, findSynchronous()];

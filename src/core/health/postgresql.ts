@@ -205,10 +205,12 @@ function noteSlots(
   );
   if (lost.length === 0) return undefined;
 
+  const isAwaited = lost.some(({ copies }) => copies !== undefined);
+  const advice = isAwaited ? ` ${standby} gets its copy of a slot when the consumer reads from it.` : '';
   return {
     severity: 'note',
     text: `A failover of ${id} would leave logical slots behind on ${node}: ${lost.map(({ name }) => name).join(', ')}`,
-    details: 'Their consumers would miss changes, and need new slots.',
+    details: `Their consumers would miss changes, and need new slots.${advice}`,
   };
 }
 

@@ -39,6 +39,8 @@ export interface SettingsReport {
   readonly effect?:
     | {
         readonly awaitsRestart: readonly string[];
+        /** The limits, such as `max_connections`, whose lower value no start by the agent takes. */
+        readonly lowered?: readonly string[];
         /** The files that give these settings another value. */
         readonly overridden: Readonly<Record<string, string>>;
       }

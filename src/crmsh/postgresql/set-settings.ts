@@ -74,9 +74,10 @@ const writeValues = (cib: XmlElement, server: string, values: Values): XmlElemen
 function describeEffect({ refusal, effect }: SettingsReport, { values }: Change): string {
   if (refusal !== undefined) return `refused: ${refusal}`;
 
-  const { awaitsRestart = [], overridden = {} } = effect ?? {};
+  const { awaitsRestart = [], lowered = [], overridden = {} } = effect ?? {};
   const exceptions = [
     ...awaitsRestart.map(name => `${name} awaits a restart`),
+    ...lowered.map(name => `the lower ${name} awaits a restart by hand; see "crm cluster health"`),
     ...Object.entries(overridden)
       .filter(([name]) => values.has(name))
       .map(

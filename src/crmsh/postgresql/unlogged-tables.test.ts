@@ -66,6 +66,7 @@ for (const [command, isNamed] of [
   ['resource switchover postgresql b', true],
   ['node drain a', true],
   ['node drain b', false],
+  ['cluster roll true', true],
 ] as const)
   test(`"${command}" names ${isNamed ? 'the' : 'no'} unlogged tables`, async () => {
     const { errors } = await createHosts().crm(`${command} --plan`);

@@ -52,7 +52,7 @@ export async function drainNode(session: Session, words: readonly string[]): Pro
 }
 
 /** The ids of the databases whose primary the request names. */
-function listMovedDatabases(input: ScheduleInput, request: ProcedureRequest): readonly string[] {
+export function listMovedDatabases(input: ScheduleInput, request: ProcedureRequest): readonly string[] {
   const status = readClusterStatus(input);
   const ids = request.kind === 'switchover' ? [request.resource] : status.resources.map(({ id }) => id);
   return listRunningDatabases(status, ids)
@@ -60,6 +60,12 @@ function listMovedDatabases(input: ScheduleInput, request: ProcedureRequest): re
       request.kind === 'switchover' ? primary !== request.node : primary === request.node,
     )
     .map(({ id }) => id);
+}
+
+/** PostgreSQL replicates no unlogged table, so no move could keep their rows. */
+export async function nameEmptiedTables(session: Session, databases: readonly string[]): Promise<void> {
+  if (databases.length > 0)
+    await (await import('../postgresql/unlogged-tables.ts')).nameUnloggedTables(session, databases);
 }
 
 /** Without the permission to request a monitor, the report of the last one counts. */
@@ -82,9 +88,7 @@ async function carryOut(
       given.kind === 'drain' ? { ...given, keepsQuorum: (await queryVotes(session))(given.node) } : given;
     const input = await client.readInput();
     const databases = listMovedDatabases(input, request);
-    // PostgreSQL replicates no unlogged table, so no move could keep their rows.
-    if (databases.length > 0)
-      await (await import('../postgresql/unlogged-tables.ts')).nameUnloggedTables(session, databases);
+    await nameEmptiedTables(session, databases);
     if (!options.plan) {
       const warnings = hasUnreadyNode(readClusterStatus(input)) ? planProcedure(input, request).warnings : [];
       if (!(await confirmTargets(session, warnings))) return false;

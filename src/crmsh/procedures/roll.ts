@@ -57,6 +57,7 @@ import { queryDurations } from '../cib/plan.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
+import { listMovedDatabases, nameEmptiedTables } from './move.ts';
 import { identifyWork, RollHosts } from './roll-hosts.ts';
 import { type RollContext, runRoll } from './roll-turns.ts';
 import { queryVotes } from './votes.ts';
@@ -149,6 +150,8 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
     session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
   warnOfSkippedNodes(session, progress);
   if (start.from === undefined || start.plan) {
+    const moved = progress.nodes.flatMap(node => listMovedDatabases(input, { kind: 'drain', node }));
+    await nameEmptiedTables(session, moved);
     const plan = await createRollPlan(context, input, progress);
     // A roll that continues can be beyond the drain that its plan refuses.
     if (plan.refusals.length > 0 && (saved === undefined || start.plan))
