@@ -63,7 +63,10 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
   const fails = nodes.length > 0 && nodes.every(failsOn);
   const isKnown = fails || nodes.some(servesOn);
 
-  const spares = listNodes(...SPARE_VERDICTS).filter(node => !nodes.includes(node) && !failsOn(node));
+  // A copy that has not served since its start can have a bad release.
+  const isUnproven = (node: string): boolean =>
+    failsOn(node) || results.some(result => result.node === node && result.state === 'starting');
+  const spares = listNodes(...SPARE_VERDICTS).filter(node => !nodes.includes(node) && !isUnproven(node));
   return {
     id,
     state,

@@ -145,7 +145,7 @@ function listDeployments(
   const givenUp = [...Map.groupBy(constraints.filter(isOfDeployment), toCommand)].map(([command, bans]) =>
     abandon(
       command,
-      `Its constraints keep the service from hosts with another release. Deploy one release on all hosts, or run "crm configure delete ${bans.join(' ')}".`,
+      `Its constraints keep the service from hosts with another release. Deploy one release on all hosts. Only if all releases can read its data, run "crm configure delete ${bans.join(' ')}".`,
     ),
   );
   return [...unfinished, ...givenUp];

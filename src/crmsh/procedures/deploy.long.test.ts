@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { killAt } from '../../../test/support/clusters/procedure-fixture.ts';
 import { DeploySite } from '../../../test/support/hosts/deploy-site.ts';
+import { createPlan } from '../../planning/plan.ts';
+import { listRefusals } from '../../planning/risks/risk.ts';
+import { planRemoval } from '../../planning/service-removal.ts';
 
 const deploy = (site: DeploySite, release: string, options = '') =>
   site.crm(`service deploy shop "install ${release}" ${options}`);
@@ -165,4 +168,56 @@ test('a deployment refuses before its first command', async () => {
 
   site.cluster.configure('location never-c shop -inf: c');
   assert.equal((await deploy(site, '2')).status, 0);
+});
+for (const count of [2, 3])
+  for (const isGivenUp of [false, true])
+    test(`a service with data that has lost its host in a deployment returns on the other ${count - 1}${isGivenUp ? ', also after --abort' : ''}`, async () => {
+      const site = new DeploySite('data', count);
+      let commands = 0;
+      site.onLine = line => {
+        if (line.startsWith('run:') && ++commands === count - 1) throw new Error('killed');
+      };
+      await assert.rejects(deploy(site, '2'), /killed/);
+      site.onLine = () => undefined;
+      site.cluster.destroy('b');
+      site.cluster.run(30_000);
+      assert.equal(site.holder, undefined);
+      if (isGivenUp) await site.crm('service deploy shop --abort');
+
+      const { status, errors } = await deploy(site, '2');
+      assert.equal(status, 2);
+      assert.match(errors, /b is offline.*shop stays banned from b,/s);
+      assert.match(site.served.at(-1), /^2 on [ac]$/);
+      assert.deepEqual(site.unsafeActions, []);
+    });
+
+test('a service whose hosts have different releases is removed only after the advised commands', async () => {
+  const site = new DeploySite('data');
+  await deploy(site, '2-errs', '--within 10s');
+  const findRefusal = (): string => {
+    const { cib, now } = site.readStatus();
+    const input = { cib, now };
+    const { risks } = createPlan(input, planRemoval(input, 'shop').cib);
+    return listRefusals(risks)[0]?.message ?? '';
+  };
+
+  for (const remedy of [/"crm (service deploy shop --abort)"/, /"crm (configure delete [^"]+)"/]) {
+    assert.match(findRefusal(), /^shop: its hosts can have different releases/);
+    await site.crm(remedy.exec(findRefusal())[1]);
+  }
+  assert.equal(findRefusal(), '');
+  assert.equal((await site.crm('service remove shop')).status, 0);
+  assert.doesNotMatch(site.readConfiguration(), /shop-unit|cli-deploy/);
+});
+
+test('a copy with a bad release is no spare, and a drain does not give it the clients', async () => {
+  const site = new DeploySite('stateless');
+  await deploy(site, '2-errs', '--within 4s');
+  await site.crm('service deploy shop --abort');
+  assert.doesNotMatch((await site.crm('service list')).output, /^shop .*spare/m);
+
+  const { status, errors } = await site.crm('node drain b');
+  assert.equal(status, 1);
+  assert.match(errors, /without b, shop has no instance that passes its URL check/);
+  assert.deepEqual(site.served, ['1 on b']);
 });

@@ -20,7 +20,8 @@ import {
   listUnfinished,
   readDeployment,
 } from '../../planning/procedures/deploy/progress.ts';
-import { listRefusals } from '../../planning/procedures/deploy/steps.ts';
+import { isHeldDown } from '../../planning/procedures/deploy/single.ts';
+import { listNeededHosts, listRefusals } from '../../planning/procedures/deploy/steps.ts';
 import {
   getStartTimeout,
   isPartOf,
@@ -130,9 +131,12 @@ async function start(context: Context, request: Request): Promise<boolean> {
   const { command, 'in-place': isInPlace = false } = request;
   const progress = await createProgress(context, input, { subject, saved, command });
   // A deployment that continues has constraints of its own, and can be beyond the step that a new one refuses.
-  const refusals = saved === undefined ? listRefusals(input, subject, { ...progress, isInPlace }) : [];
-  const problems =
-    refusals.length > 0 ? refusals : await listUnreachableHosts(context, input, listUnfinished(progress));
+  const isRevival = isHeldDown(input, subject);
+  const nodes = listNeededHosts(readClusterStatus(input), { isRevival }, progress);
+  const refusals =
+    saved === undefined && !isRevival ? listRefusals(input, subject, { nodes, isInPlace }) : [];
+  const unfinished = listUnfinished({ ...progress, nodes });
+  const problems = refusals.length > 0 ? refusals : await listUnreachableHosts(context, input, unfinished);
   if (problems.length > 0) return reportResult(session, { outcome: 'refused', lines: problems });
 
   if (saved !== undefined) session.writeLine(describeContinuation(subject.id, progress));
@@ -140,7 +144,15 @@ async function start(context: Context, request: Request): Promise<boolean> {
 
   const runner = await hosts.identifyThisProcess(input);
   if (runner === undefined) return session.error('this host is not in corosync.conf');
-  const goal = { ...times, service: subject.id, command, isInPlace, saved, first: { ...progress, runner } };
+  const goal = {
+    ...times,
+    service: subject.id,
+    command,
+    isInPlace,
+    isRevival,
+    saved,
+    first: { ...progress, runner },
+  };
   const result = await markProcedure(session, client, formatDeployCommand(subject.id), marked =>
     runDeployment({ client: marked, hosts, input, subject }, goal),
   );

@@ -2,6 +2,7 @@
 import { findAttempt } from '../../core/cib/healing-notes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { indexUnstable } from '../../core/health/probations.ts';
+import { listCheckedCopies } from '../../core/health/serving.ts';
 import { parseScore } from '../../core/model/score.ts';
 import { getDisplayId, getParts, hasPart } from '../../core/report/status/resource-properties.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
@@ -26,6 +27,8 @@ export interface Service {
   readonly copies: readonly Copy[];
   /** The nodes on which an instance keeps failing. */
   readonly unstableNodes: readonly string[];
+  /** The nodes on which an instance runs, and has not passed its URL check. */
+  readonly unservingNodes: readonly string[];
   /** Its primitives that should run, and have no healthy copy. */
   readonly missing: readonly string[];
   /** The node of a `single` service, or of the primary. */
@@ -60,7 +63,10 @@ function readService(status: ClusterStatus, root: ResourceStatus): Service {
   );
   const unstableNodes =
     kind === 'several' ? (indexUnstable(status).get(root.id) ?? []).map(({ node }) => node) : [];
-  return { id: root.id, kind, copies, unstableNodes, missing, node: provider?.node };
+  const unservingNodes = (kind === 'several' ? listCheckedCopies(status) : [])
+    .filter(({ service, note }) => service === root.id && note !== undefined && note.state !== 'serves')
+    .map(({ node }) => node.name);
+  return { id: root.id, kind, copies, unstableNodes, unservingNodes, missing, node: provider?.node };
 }
 
 function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
@@ -138,6 +144,16 @@ export const listDestabilized = (before: readonly Service[], after: readonly Ser
       old !== undefined && hasStableCopy(old, resource) && !hasStableCopy(service, resource);
     return service.copies.some(isLost) ? service.id : [];
   });
+
+const hasServingCopy = ({ copies, unservingNodes }: Service): boolean =>
+  copies.some(({ isHealthy, node }) => isHealthy && !unservingNodes.includes(node));
+
+/** The clones that have lost the last instance that passes its URL check. */
+export const listUnserved = (before: readonly Service[], after: readonly Service[]): readonly string[] =>
+  after
+    .filter(service => service.unservingNodes.length > 0 && !hasServingCopy(service))
+    .filter(({ id }) => before.some(old => old.id === id && hasServingCopy(old)))
+    .map(({ id }) => id);
 
 const hasPrimary = (copies: readonly Copy[]): boolean => copies.some(({ isPromoted }) => isPromoted);
 

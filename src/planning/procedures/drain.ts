@@ -21,6 +21,7 @@ import {
   listDestabilized,
   listLosses,
   listServices,
+  listUnserved,
   nameService,
   type Service,
 } from './copies.ts';
@@ -118,6 +119,9 @@ export function listDamage(
         : `without ${node}, ${formatNames(parts.map(({ resource }) => resource))} cannot run anywhere`,
     ),
     ...unstable.map(id => `without ${node}, ${id} has only unstable instances`),
+    ...listUnserved(before, after)
+      .filter(isNeeded)
+      .map(id => `without ${node}, ${id} has no instance that passes its URL check`),
     ...(remaining.length === 0 ? [] : [`the cluster cannot stop ${formatNames(remaining)} on ${node}`]),
   ];
 }

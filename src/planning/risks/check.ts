@@ -19,6 +19,7 @@ import { listLiftedLimit } from './access.ts';
 import { listUnfitTimeouts } from './advised-timeouts.ts';
 import { compareConfigurations } from './comparison.ts';
 import { judgeConfirmation } from './confirmations.ts';
+import { listDeletedDeployments } from './deployed-services.ts';
 import { listEscapedStates } from './effective-state.ts';
 import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
@@ -60,6 +61,7 @@ export function judgeChange(
     risks.push(
       // On paper a fenced node never returns, so the outlook would have too few nodes.
       ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
+      ...listDeletedDeployments(comparison),
       ...listUnwatchedPrimaries(input, comparison),
       ...listUnfitTimeouts(comparison),
       ...listLiftedLimit(input.cib, changed),

@@ -119,7 +119,7 @@ function describeDataBans(cib: XmlElement, service: string): readonly string[] {
 
   const ids = listHolds(cib, service).map(idOf).join(' ');
   return [
-    `${service} stays banned from ${formatNames(banned)}, because an old release must not open data that a new one has migrated. If all releases can read them, "crm configure delete ${ids}" deletes these constraints`,
+    `${service} stays banned from ${formatNames(banned)}, because the hosts have different releases, and an old one must not open data that a new one has migrated. If all releases can read them, "crm configure delete ${ids}" deletes these constraints`,
   ];
 }
 

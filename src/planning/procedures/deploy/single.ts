@@ -15,7 +15,7 @@ import { findNodeOf, lookAhead } from '../outlook.ts';
 import { beginSwitchover } from '../switchover.ts';
 import { place, readPlacement } from './constraints.ts';
 import { listUnfinished } from './progress.ts';
-import { findDisturbance, isPartOf, type Subject } from './subject.ts';
+import { findDisturbance, isAbsent, isPartOf, type Subject } from './subject.ts';
 import {
   addNode,
   beginHost,
@@ -33,6 +33,12 @@ export const foreseeNode = (
   { id }: Subject,
   cib: XmlElement = input.cib,
 ): string | undefined => findNodeOf(lookAhead(input, cib).services, id);
+
+/** Whether the service can run nowhere, and a deployment has banned it from a host. */
+export const isHeldDown = (input: ScheduleInput, subject: Subject): boolean =>
+  subject.kind === 'single' &&
+  readPlacement(input.cib, subject.id).banned.length > 0 &&
+  foreseeNode(input, subject) === undefined;
 
 /** Chooses as a switchover does, among the hosts that are not `excluded`. */
 function findTarget(input: ScheduleInput, { id }: Subject, excluded: readonly string[]): string | Failure {
@@ -88,7 +94,8 @@ export function chooseSingleHost(turn: Turn): Next | undefined {
       );
   }
 
-  const spare = unfinished.find(node => node !== holder);
+  const spares = unfinished.filter(node => node !== holder);
+  const spare = spares.find(node => !isAbsent(turn.present.status, node)) ?? spares[0];
   if (spare !== undefined) {
     const { banned, preferred } = readPlacement(input.cib, subject.id);
     const placement = { banned: [...banned, spare], preferred: preferred === spare ? undefined : preferred };

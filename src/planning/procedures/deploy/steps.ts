@@ -27,7 +27,7 @@ import {
   requireNoClients,
   restartStatelessCopy,
 } from './stateless.ts';
-import { isRestarting, readSubject, type Subject } from './subject.ts';
+import { isAbsent, isRestarting, readSubject, type Subject } from './subject.ts';
 import {
   type DeployAction,
   type DeployGoal,
@@ -105,13 +105,23 @@ export function decideDeployment(input: ScheduleInput, goal: DeployGoal, past: P
   if (isExpectedFailure(subject)) return stop(subject.message);
   // The status of a new DC is incomplete.
   if (present.status.dc === undefined) return waitFor('the election of a DC');
-  const obstacles = listObstacles(present.status, subject, progress.nodes);
+  const obstacles = listObstacles(present.status, subject, listNeededHosts(present.status, goal, progress));
   if (obstacles.length > 0) return stop(...obstacles);
   if (last === undefined) return save({ input, goal, progress }, { trouble: undefined });
 
   const turn = { input, present, goal, past, progress, subject, node: progress.node ?? '' };
   const fault = findReleaseFault(turn);
   return fault === undefined ? STEPS[progress.step](turn, METHODS[subject.kind]) : stop(fault);
+}
+
+/** The hosts that must be online for the next step. */
+export function listNeededHosts(
+  status: ClusterStatus,
+  { isRevival }: Pick<DeployGoal, 'isRevival'>,
+  { nodes, node, isProven }: Deployment,
+): readonly string[] {
+  const present = nodes.filter(name => !isAbsent(status, name) || name === node);
+  return isRevival && !isProven && present.length > 0 ? present : nodes;
 }
 
 /** The failures of other services are none: the deployment does not touch them. */
@@ -131,11 +141,7 @@ function listObstacles(
   if (primitives.some(({ flags }) => !flags.managed)) return [`the cluster does not manage ${id} now`];
 
   // It would return with the old release.
-  const isAbsent = (node: string): boolean => {
-    const { online, pending, shutdown } = status.nodeByName.get(node) ?? {};
-    return !online || pending === true || shutdown === true;
-  };
-  return nodes.filter(isAbsent).map(node => `${node} is offline`);
+  return nodes.filter(node => isAbsent(status, node)).map(node => `${node} is offline`);
 }
 
 /** Why no new deployment should begin. */

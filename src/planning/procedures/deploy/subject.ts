@@ -80,6 +80,11 @@ export function listPossibleHosts(input: ScheduleInput, id: string): readonly st
     .map(({ name }) => name);
 }
 
+export function isAbsent({ nodeByName }: ClusterStatus, node: string): boolean {
+  const { online, pending, shutdown } = nodeByName.get(node) ?? {};
+  return !online || pending === true || shutdown === true;
+}
+
 /** Whether the resource belongs to the service, or is one of its addresses. */
 export function isPartOf({ cib }: Pick<ClusterStatus, 'cib'>, subject: Subject, resource: string): boolean {
   const owner = findServiceParts(cib, resource)?.id ?? '';

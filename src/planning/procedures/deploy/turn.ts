@@ -22,6 +22,8 @@ export interface DeployGoal {
   readonly command: string;
   /** The copy that has the clients may be restarted, if no other host can take them. */
   readonly isInPlace: boolean;
+  /** Only the bans of an earlier deployment keep the service down. It need not wait for an offline host, which stays banned. */
+  readonly isRevival: boolean;
   /** The longest wait for the first good answer of a copy. */
   readonly withinMs: number;
   readonly watchMs: number;
