@@ -19,6 +19,11 @@ import {
 
 /** The monitor of Galera logs in with a password that only `cibsecret` has. */
 const CHECK_USER = "CREATE USER monitor@localhost IDENTIFIED BY 'swordfish'";
+/** The data and the settings that the services' own backups would bring back. The first recipes have made them. */
+const RESTORE_SERVICES = `set -e; mv /etc/mysql/mariadb.conf.d/99-galera.cnf /root; systemctl start mariadb
+  mariadb -e "CREATE DATABASE shop; CREATE USER shop IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO shop; ${CHECK_USER}"
+  systemctl disable --now mariadb redis-server; mv /root/99-galera.cnf /etc/mysql/mariadb.conf.d
+  printf '%s\\n' 'masterauth secret' 'appendonly yes' >>/etc/redis/redis.conf`;
 const LIST_FILES = `cd /; find etc/corosync/corosync.conf etc/corosync/authkey var/lib/pacemaker/lrm/secrets -type f | sort | xargs sha256sum
   stat -c '%a %U %n' etc/corosync/authkey var/lib/pacemaker/lrm/secrets/*/*`;
 
@@ -103,6 +108,7 @@ testOnHosts(
   async hosts => {
     const crm = createShell(hosts);
     await prepareHosts(hosts);
+    await hosts.selectFirst(3).executeOnAll(RESTORE_SERVICES);
     const file = join(hosts.sharedFolder, 'shop.backup');
     copyFileSync(join(folder, 'shop.backup'), file);
     await crm('node2', `cluster restore ${file} --plan`);
