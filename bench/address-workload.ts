@@ -133,7 +133,7 @@ export async function measureFault(
   return harm;
 }
 
-const OVERLOAD_MS = 60_000;
+const OVERLOAD_MS = 300_000;
 /** Of each proxy during an overload. The check waits in the same queue as the clients. */
 const CONNECTIONS_PER_SECOND = 100;
 

@@ -1,6 +1,6 @@
 /**
  * Compares the recipe `stateless` with keepalived on lab hosts, by the outcomes of a client. The two are measured in turn, each on new hosts.
- * It needs root. Without a fault, it measures all; `overload` counts the moves of the address in a minute.
+ * It needs root. Without a fault, it measures all; `overload` counts the moves of the address in five minutes.
  *
  *   node bench/beside-keepalived.ts [--rounds 3] [--only keepalived|pacemaker-ts] [FAULT…]
  */
@@ -15,7 +15,7 @@ import { median } from './median.ts';
 
 const OVERLOAD = 'overload';
 /** The time that a request waits in each overload. */
-const WAIT_SECONDS = [1.5, 2.5, 5];
+const WAIT_SECONDS = [1.5, 5];
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

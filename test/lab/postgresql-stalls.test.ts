@@ -7,6 +7,7 @@ import { waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
 import { DATA, SLOW_MS } from './postgresql.ts';
 import { createSite } from './postgresql-site.ts';
+import { installChosenVersion } from './postgresql-version.ts';
 import { addDisk } from './stalls.ts';
 
 testOnHosts(
@@ -14,7 +15,8 @@ testOnHosts(
   3,
   async (hosts, context) => {
     const site = await createSite(hosts);
-    const disks = await addDisk(hosts.selectFirst(2), context, `${DATA}/pg_wal`, '400M');
+    const data = await installChosenVersion(hosts, process.env.POSTGRESQL_BINDIR);
+    const disks = await addDisk(hosts.selectFirst(2), context, `${data}/pg_wal`, '400M');
     await site.follow('operating/replicated-database.md', 'crm_mon');
     await site.client.start();
     const [primary, standby] = await site.expectWhole();

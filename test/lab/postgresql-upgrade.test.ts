@@ -3,25 +3,8 @@ import assert from 'node:assert/strict';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { DATA } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
+import { installUnnoticed } from './postgresql-upgrade.ts';
 import { buildReleasedPackage, PREVIOUS } from './releases.ts';
-import { upgradeHost } from './upgrade-host.ts';
-
-/** A restart changes the first lines of the pid file, a new copy the inode, and each repair the kept folders. */
-const identifyServers = (site: DatabaseSite) =>
-  Promise.all(
-    site.nodes.map(node =>
-      site.run(
-        node,
-        `head -n 3 ${DATA}/postmaster.pid; stat -c %i ${DATA}/PG_VERSION; echo ${DATA}.cluster/kept-*`,
-      ),
-    ),
-  );
-
-async function installUnnoticed(site: DatabaseSite, node: string, packageFile: string): Promise<void> {
-  const before = [await site.expectWhole(), await identifyServers(site)];
-  await upgradeHost(site.hosts, node, packageFile);
-  assert.deepEqual([await site.expectWhole(), await identifyServers(site)], before);
-}
 
 /** Commits wait for the paused standby, so the primary has WAL that its successor lacks. */
 async function losePrimary(site: DatabaseSite): Promise<void> {

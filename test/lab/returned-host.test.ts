@@ -5,7 +5,7 @@ import { Cluster } from './cluster.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
 /** Three nodes give a host up after 8 s. */
-const PAUSES_MS = [5000, 6500, 5000, 6500];
+const PAUSES_MS = Array.from({ length: Number(process.env.TRIALS ?? 10) }, () => [5000, 7000]).flat();
 const RECOVERY_MS = 10_000;
 
 const DROP_SOME_PACKETS = `nft 'add table inet lossy; add chain inet lossy input { type filter hook input priority 0; }
