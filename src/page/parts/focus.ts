@@ -38,8 +38,10 @@ function restoreFocus(): void {
 }
 
 /** A click on plain text takes the focus away, too. That is intended, and a selected text must stay selected. */
-function clearTrail(): void {
-  trails.page = [];
+function clearTrail({ target }: PointerEvent): void {
+  // A click on the control that has the focus causes no event that would record it again.
+  const keepsFocus = target instanceof Element && target.closest('button, a') === document.activeElement;
+  if (!keepsFocus && document.querySelector('dialog[open]') === null) trails.page = [];
 }
 
 export function useFocusKeeper(): void {
@@ -53,7 +55,7 @@ export function useFocusKeeper(): void {
     const controller = new AbortController();
     const { signal } = controller;
     addEventListener('focusin', recordFocus, { signal });
-    addEventListener('pointerdown', () => document.querySelector('dialog[open]') ?? clearTrail(), { signal });
+    addEventListener('pointerdown', clearTrail, { signal });
 
     return () => {
       observer.disconnect();
