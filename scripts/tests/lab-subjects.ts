@@ -18,7 +18,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'executor-options': 1.5,
   exerciser: 6.5,
   'failed-stops': 1.5,
-  'failed-volumes': 4,
+  'failed-volumes': 5,
   'fence-agents': 0.5,
   'fencing-health': 0.5,
   'fencing-manual': 2.5,

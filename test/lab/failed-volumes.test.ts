@@ -50,7 +50,6 @@ async function checkRecoveries(cluster: RemoteCluster, context): Promise<void> {
     context.diagnostic(`${id} takes writes after ${Math.round((performance.now() - failedAt) / 1000)} s`);
   });
   await Promise.all(recoveries);
-  if (lacksXfs) await context.test('XFS', { skip: 'mkfs.xfs is not installed' });
 }
 
 /** The member sees the disk through a device of its own, which refuses writes. `mount` then succeeds, with a warning. */
@@ -146,6 +145,7 @@ testWithRemotes(
     await cluster.check(context, 'a volume that has failed is mounted again', () =>
       checkRecoveries(cluster, context),
     );
+    if (lacksXfs) await context.test('XFS', { skip: 'mkfs.xfs is not installed' });
     await cluster.check(context, 'a volume moves if its new mount is read-only, too', () =>
       checkMove(cluster),
     );

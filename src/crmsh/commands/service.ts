@@ -1,10 +1,10 @@
 /** The level `service`, whose commands act on all parts of a service: see `core/cib/service-parts.ts`. */
 
 import { schedule } from '../../core/scheduler/schedule.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { findPlaces } from '../../planning/places.ts';
-import { formatServiceLines, listClientServices, summarizeServices } from '../../planning/service-list.ts';
+import { formatServiceLines, summarizeServices } from '../../planning/service-list.ts';
 import { hostTime } from '../../system/clock.ts';
+import { completeService } from '../cib/complete-service.ts';
 import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
 
@@ -19,14 +19,6 @@ async function printServices(session: Session, { asJson }: { readonly asJson: bo
     session.info('the cluster has no service; "crm script list" shows the recipes');
   else session.writeLine(formatServiceLines(services).join('\n'));
   return true;
-}
-
-/** Completes the first operand. */
-async function completeService(session: Session, words: readonly string[]): Promise<readonly string[]> {
-  const cib = words.length === 1 ? await session.queryCib() : undefined;
-  return cib === undefined
-    ? []
-    : listClientServices(readClusterStatus({ cib, ...hostTime() })).map(({ id }) => id);
 }
 
 export const SERVICE_LEVEL: Level = {

@@ -124,7 +124,7 @@ ${STATUS_HELP} Another command begins again on all hosts.`,
   complete: async (session, words) =>
     words.length > 1
       ? ['--within', '--watch', '--in-place', '--timeout', '--plan', '--abort']
-      : (await import('./deploy.ts')).listServiceIds(session),
+      : (await import('../cib/complete-service.ts')).completeService(session, words),
 };
 
 const BACKUP: Command = {

@@ -32,9 +32,7 @@ import {
 } from '../../planning/procedures/deploy/subject.ts';
 import { type Runner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import { ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
-import { listClientServices } from '../../planning/service-list.ts';
 import {
-  getClock,
   MOVE_OPTIONS,
   markProcedure,
   parseTimeout,
@@ -92,12 +90,6 @@ export async function deployService(session: Session, words: readonly string[]):
       throw error;
     }
   });
-}
-
-export async function listServiceIds(session: Session): Promise<readonly string[]> {
-  const cib = await session.queryCib();
-  const services = cib && listClientServices(readClusterStatus({ cib, ...getClock(session).hostTime() }));
-  return services?.map(({ id }) => id) ?? [];
 }
 
 const describeRunner = (service: string, { pid, node }: Runner): string =>
