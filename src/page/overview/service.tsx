@@ -255,8 +255,7 @@ function Downtime({ id, checks, since: stateSince }: ServiceFacts): ReactNode {
       <small>
         Recorded since <DayAndTime value={since} />. Moves and planned stops count, and a crash loop counts as
         a whole.
-        {checks.length > 0 &&
-          ' A failing check counts from its third failure, so clients have waited longer.'}
+        {checks.length > 0 && ' The time lasts until the first good answer to the check.'}
       </small>
     </>
   );
