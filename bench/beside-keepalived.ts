@@ -14,8 +14,8 @@ import { FAULTS, type Harm, measureFault, measureOverload } from './address-work
 import { median } from './median.ts';
 
 const OVERLOAD = 'overload';
-/** The time that a request waits in each overload. */
-const WAIT_SECONDS = [1.5, 5];
+/** The time that each request waits in the overload. */
+const WAIT_SECONDS = 5;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -64,9 +64,9 @@ async function measure(site: ProxySite, managerName: string, manager: AddressMan
     print(name, formatHarms(harms));
   }
 
-  for (const seconds of names.includes(OVERLOAD) ? WAIT_SECONDS : []) {
-    const { moves, waitMs } = await measureOverload(site, manager, seconds);
-    print(`${OVERLOAD} ${seconds} s`, `${moves} moves, median answer after ${formatSeconds(waitMs)}`);
+  if (names.includes(OVERLOAD)) {
+    const { moves, waitMs } = await measureOverload(site, manager, WAIT_SECONDS);
+    print(OVERLOAD, `${moves} moves, median answer after ${formatSeconds(waitMs)}`);
   }
 
   await manager.waitUntilWhole(site);
