@@ -17,7 +17,7 @@ export async function addStoppedNodes(
       .replace(/(?<=on_node="node)\d+/, String(node))
       .replace(/(?<=transition-key="|;|call-id=")\d+/g, String(node * resources.length + i))}</lrm_resource>`;
   const entries: string[] = [];
-  for (let length = Number(await execute('cibadmin -Q | wc -c')); length < cibLength; ) {
+  for (let length = Number(await execute('cibadmin -Q | wc -c')); length < cibLength;) {
     const node = 100 + entries.length;
     const identity = `id="${node}" uname="node${node}"`;
     const histories = resources.map((id, i) => formatHistory(node, id, i)).join('');

@@ -34,7 +34,7 @@ async function measure(clients: number, seconds: number): Promise<void> {
   const end = start + seconds * 1000;
   await Promise.all(
     connections.map(async (connection, index) => {
-      for (let before = performance.now(); before < end; ) {
+      for (let before = performance.now(); before < end;) {
         await write(connection, `bench-${index}`, before);
         const after = performance.now();
         times.push(after - before);

@@ -47,15 +47,23 @@ const RECOMMENDATIONS = [
   'logrotate',
 ];
 
+/**
+ * Node.js does not start without it, and a lean host can lack it. With `Depends` alone, `dpkg -i` would replace the programs of a
+ * running node before it reports that.
+ */
+const PRE_DEPENDS = `Pre-Depends: ${LIBRARIES['libatomic.so.1']}`;
+
 const RELATIONS: Readonly<Record<Role, string>> = {
-  cluster: `Depends: ${DEPENDENCIES.join(', ')}
+  cluster: `${PRE_DEPENDS}
+Depends: ${DEPENDENCIES.join(', ')}
 Recommends: ${RECOMMENDATIONS.join(', ')}, fence-agents, bzip2
 Provides: ${formatProvided(listAliases('cluster', 'deb'))}
 Conflicts: ${CONFLICTS}
 Replaces: ${listAliases('cluster', 'deb').join(', ')}`,
   // Without systemd, because the image of a container has none. `Provides` is last: dpkg reads the fields in their order, and
   // refuses the package unless it has already decided to remove Debian's pacemaker.
-  remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
+  remote: `${PRE_DEPENDS}
+Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
 Recommends: ${RECOMMENDATIONS.join(', ')}
 Conflicts: ${CONFLICTS}
 Replaces: ${listRivals('deb').join(', ')}

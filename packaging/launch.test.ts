@@ -172,24 +172,24 @@ function launchWith(context: TestContext, programs: Readonly<Record<string, stri
 }
 
 test("without a pinned Node.js that starts, a tool runs with the host's first that is new enough", context => {
-  const ofHost = { 'first/node': imitateNode('v24.3.0'), 'second/node': imitateNode('v24.10.0') };
-  assert.match(launchWith(context, { ...ofHost, [PINNED]: imitateNode('v24.21.0') }), /^v24.21.0/);
-  assert.match(launchWith(context, { ...ofHost, [PINNED]: '#!/no/loader\n' }), /^v24.10.0/);
-  assert.match(launchWith(context, ofHost), /^v24.10.0\n.*--max-opt/);
+  const ofHost = { 'first/node': imitateNode('v25.9.0'), 'second/node': imitateNode('v26.10.0') };
+  assert.match(launchWith(context, { ...ofHost, [PINNED]: imitateNode('v26.15.1') }), /^v26.15.1/);
+  assert.match(launchWith(context, { ...ofHost, [PINNED]: '#!/no/loader\n' }), /^v26.10.0/);
+  assert.match(launchWith(context, ofHost), /^v26.10.0\n.*--max-opt/);
 });
 
 test('with an old Node.js, the error has its version and the needed one', context => {
-  const output = launchWith(context, { 'first/node': imitateNode('v22.20.0') });
-  assert.match(output, /needs Node.js 24.4 or later.*first.node is v22.20.0.\nInstall it/);
+  const output = launchWith(context, { 'first/node': imitateNode('v24.21.0') });
+  assert.match(output, /needs Node.js 26 or later.*first.node is v24.21.0.\nInstall it/);
 });
 
 test('a later Node.js gets no tuning for V8, and still no debugger', context => {
-  const output = launchWith(context, { 'first/node': imitateNode('v26.0.0') });
+  const output = launchWith(context, { 'first/node': imitateNode('v28.0.0') });
   assert.match(output, /--disable-sigusr1/);
   assert.doesNotMatch(output, /--max-opt/);
 });
 
 test("a server never runs the host's Node.js", context => {
-  const output = launchWith(context, { 'bin/may-execute-memory': '', 'first/node': imitateNode('v24.21.0') });
+  const output = launchWith(context, { 'bin/may-execute-memory': '', 'first/node': imitateNode('v26.15.1') });
   assert.match(output, /node is missing. Install the package again/);
 });

@@ -27,6 +27,7 @@ export const MINIMUM_VERSIONS = { corosync: '3.1', glibc: '2.28', systemd: '249'
 
 /** The libraries that Node.js links and that the programs load, with Debian's packages. rpm finds packages by these names. */
 export const LIBRARIES: Readonly<Record<string, string>> = {
+  'libatomic.so.1': 'libatomic1',
   'libbz2.so.1': 'libbz2-1.0',
   'libc.so.6': `libc6 (>= ${MINIMUM_VERSIONS.glibc})`,
   'libcfg.so.7': 'libcfg7',

@@ -109,7 +109,7 @@ async function bundle({ name, source }: Program): Promise<readonly string[]> {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node24',
+    target: 'node26',
     minifySyntax: true,
     minifyWhitespace: true,
     external: EXTERNAL,

@@ -89,7 +89,7 @@ function createRequest(present: ScheduleInput, changed: XmlElement): DeletionReq
     status.nodeByName.get(node)?.shutdown === true || stopped.includes(findOwner(node) ?? '');
   const key = md5Of(deleted.join()).slice(0, KEY_LENGTH);
   // Each round shields at least one more resource.
-  for (const shielded: string[] = []; ; ) {
+  for (const shielded: string[] = []; ;) {
     const request = { key, stopped, shielded, affected: [] };
     const actions = listActions({ ...input, cib: addDeletionRequest(input.cib, request) }, findOwner);
     const others = [...Map.groupBy(actions, ({ owner }) => owner)].filter(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from '../../test/support/data/draft-race.ts';
 import { createCib } from '../playground/example.ts';
 import { formatText } from './change.ts';

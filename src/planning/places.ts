@@ -30,7 +30,7 @@ export function findPlaces(cluster: Cluster): Places {
       .filter(({ score, dependentRole }) => score >= INFINITY && dependentRole !== 'Promoted')
       .map(colocation => ({ nodes: sets.get(resource) ?? new Set<Node>(), colocation })),
   );
-  for (let isChanged = true; isChanged; )
+  for (let isChanged = true; isChanged;)
     isChanged = dependencies.filter(({ nodes, colocation }) => restrict(nodes, colocation, sets)).length > 0;
   const places = new Map<string, Set<string>>();
   for (const resource of resources) {

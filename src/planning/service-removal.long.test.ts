@@ -1,7 +1,7 @@
 /** Random sets of recipes, which share addresses, watches and storage, are added and removed again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load, startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { createSafeValues } from '../../test/support/data/recipe-values.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';

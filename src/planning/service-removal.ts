@@ -147,7 +147,7 @@ function findKeepers(cib: XmlElement, { main, others }: Scope): ReadonlyMap<stri
 
   // An address that stays keeps its own watch, so each round can keep a further part.
   const keepers = new Map<string, string>();
-  for (let count = -1; count < keepers.size; ) {
+  for (let count = -1; count < keepers.size;) {
     count = keepers.size;
     const leaving = [main, ...others.filter(part => !keepers.has(part))];
     const foreign = objects.filter(

@@ -44,7 +44,7 @@ function encodeLogin({ host, port, dbname, ...parameters }: Login): Buffer {
 /** A row as `psql -At` prints it. */
 function formatRow(body: Buffer): string {
   const values: string[] = [];
-  for (let offset = 2; offset < body.length; ) {
+  for (let offset = 2; offset < body.length;) {
     // NULL has the length -1.
     const end = offset + 4 + Math.max(body.readInt32BE(offset), 0);
     values.push(body.toString('utf8', offset + 4, end));

@@ -14,12 +14,7 @@ import type { CommandLine, OptionDefinitions } from '../tools/shared/command-lin
  * - `daemon-if-small`: the same, but only for a small CIB. No agent needs this command, so it must not delay the daemon.
  */
 export type Place =
-  | 'process'
-  | 'daemon'
-  | 'daemon-in-turn'
-  | 'daemon-in-zone'
-  | 'daemon-with-status'
-  | 'daemon-if-small';
+  'process' | 'daemon' | 'daemon-in-turn' | 'daemon-in-zone' | 'daemon-with-status' | 'daemon-if-small';
 
 export type FindPlace = (commandLine: CommandLine<OptionDefinitions>, command: Command) => Place;
 

@@ -94,7 +94,7 @@ function describeFailure(program: string, error: ExecFileException, timeoutMs: n
   if (killed) return `${program} did not end within ${formatSpan(timeoutMs)}`;
 
   const end = signal ? `was ended by ${signal}` : `exited with status ${code}`;
-  return [`${program} ${end}`, stderr.trim()].filter(Boolean).join(': ');
+  return [`${program} ${end}`, stderr.toString().trim()].filter(Boolean).join(': ');
 }
 
 const BOOTH_TIMEOUT_MS = 60_000;

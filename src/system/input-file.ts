@@ -139,7 +139,7 @@ function readBytes(source: Source): Uint8Array | undefined {
     const { size } = fstatSync(file);
     if (size > MAX_INPUT_BYTES) return undefined;
     let buffer = Buffer.allocUnsafe(size + CHUNK_BYTES);
-    for (let length = 0; length <= MAX_INPUT_BYTES; ) {
+    for (let length = 0; length <= MAX_INPUT_BYTES;) {
       if (length === buffer.length)
         buffer = Buffer.concat([buffer], Math.min(2 * length, MAX_INPUT_BYTES + 1));
       const count = readSome(file, buffer.subarray(length));

@@ -35,7 +35,7 @@ async function listPrimaries(context: TestContext, seed: number): Promise<readon
   for (let round = 0; round < 4; round += 1) {
     random.pick(FAULTS)(primaries[0] ?? random.pick(servers), random);
     world.queue.schedule(random.within(1000, 40_000), () => world.network.heal());
-    for (const end = world.now + 70_000; world.now < end; ) {
+    for (const end = world.now + 70_000; world.now < end;) {
       const facts = readFacts();
       simulation.run(1000, () => readFacts().some((fact, i) => fact !== facts[i]));
       for (const server of servers) await server.reconnect();

@@ -83,7 +83,7 @@ export function startDaemon(
 
 /** Repeats the attempt until it does not throw. */
 export async function retry<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; ) {
+  for (const end = performance.now() + TIMEOUT_MS; performance.now() < end;) {
     try {
       return await attempt();
     } catch {

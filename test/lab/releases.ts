@@ -1,6 +1,6 @@
 /** The released commits, taken from git and built by their own scripts. They are kept in `packages/releases/`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, linkSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
@@ -15,7 +15,7 @@ export const PREVIOUS: Release = { version: '0.8.0', commit: 'efd8cef2' };
 /** The package refuses a running cluster with this one. */
 export const TOO_OLD: Release = { version: '0.7.0', commit: '653a6678' };
 
-/** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
+/** Returns the folder of the release, with its bundles. It has its own libraries and its own Node.js, as it was released. */
 export function buildRelease({ commit }: Release): string {
   const folder = join(PROJECT, 'packages', 'releases', commit);
   const stamp = join(folder, 'dist', 'complete');
@@ -25,7 +25,7 @@ export function buildRelease({ commit }: Release): string {
   const archive = execFileSync('git', ['archive', commit], { cwd: PROJECT, maxBuffer: 1024 ** 3 });
   // Biome refuses to check a project that contains a second configuration.
   execFileSync('tar', ['-x', '--exclude=biome.json'], { cwd: folder, input: archive });
-  symlinkSync(join(PROJECT, 'node_modules'), join(folder, 'node_modules'));
+  execFileSync('sh', ['scripts/setup'], { cwd: folder });
   execFileSync('sh', ['scripts/build'], { cwd: folder });
   writeFileSync(stamp, '');
   return folder;
@@ -36,7 +36,11 @@ export function buildReleasedPackage({ version, commit }: Release, format: 'deb'
   const folder = buildRelease({ version, commit });
   const find = () => globSync(join(folder, `packages/pacemaker-ts?${version}*.${format}`))[0];
   if (find() === undefined)
-    execFileSync(process.execPath, ['packaging/package.ts', '--fast', '--format', format], { cwd: folder });
+    execFileSync(
+      join(folder, 'node_modules/node/bin/node'),
+      ['packaging/package.ts', '--fast', '--format', format],
+      { cwd: folder },
+    );
   const path = join(folder, `released-${basename(find())}`);
   if (!existsSync(path)) linkSync(find(), path);
   return path;

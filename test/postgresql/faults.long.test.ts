@@ -16,7 +16,7 @@ import { awaitRows, createSite, type Host, type Hosts, insert, REQUIRES_POSTGRES
 
 /** A client that gives up keeps its place in the queue. */
 async function fillQueue({ folder, port }: Host): Promise<void> {
-  for (let hasRoom = true; hasRoom; ) {
+  for (let hasRoom = true; hasRoom;) {
     const socket = connect(join(folder, `.s.PGSQL.${port}`));
     hasRoom = await once(socket, 'connect').catch(() => false);
     socket.destroy();

@@ -7,8 +7,7 @@ export interface InputProblem {
 }
 
 export type DecodedText =
-  | { readonly ok: true; readonly text: string }
-  | ({ readonly ok: false } & InputProblem);
+  { readonly ok: true; readonly text: string } | ({ readonly ok: false } & InputProblem);
 
 /** `cib.xml:3: message` */
 export const formatInputProblem = (name: string, { line, message }: InputProblem): string =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SparseArray } from './sparse-array.ts';
 
 for (const length of [1, 16, 17, 256, 257, 4097]) {

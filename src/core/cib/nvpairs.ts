@@ -7,10 +7,7 @@ import type { RuleContext } from './rules/context.ts';
 import { evaluateRules } from './rules/rule.ts';
 
 export type NvpairSetName =
-  | 'instance_attributes'
-  | 'meta_attributes'
-  | 'utilization'
-  | 'cluster_property_set';
+  'instance_attributes' | 'meta_attributes' | 'utilization' | 'cluster_property_set';
 
 export interface UnpackOptions {
   readonly setName: NvpairSetName;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { instant, milliseconds, seconds } from '../base/time.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
 import * as election from './election.ts';

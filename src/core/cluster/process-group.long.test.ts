@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeCorosync, type Host, NODES, nodesNamed } from '../../../test/support/machines/fake-corosync.ts';
 import { instant, seconds } from '../base/time.ts';
 import { createInitial } from './process-group-state.ts';

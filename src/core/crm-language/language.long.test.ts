@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../../test/support/data/reference-data.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { element, type XmlElement } from '../xml/element.ts';

@@ -67,7 +67,7 @@ class GraphExecution {
 
   run(): Execution {
     let waiting: readonly Synapse[] = this.#input.graph.synapses;
-    for (let previousCount = -1; waiting.length !== previousCount; ) {
+    for (let previousCount = -1; waiting.length !== previousCount;) {
       previousCount = waiting.length;
       waiting = waiting.filter(synapse => !this.#fireSynapse(synapse));
     }

@@ -6,8 +6,7 @@ import { FORMAT_VERSIONS, type Format, findVersionProblem } from '../model/forma
 import { decodeMessage, encodeMessage } from './json.ts';
 
 type Versioned<T = unknown> =
-  | { readonly ok: true; readonly value: T }
-  | (Failure & { readonly reason: 'damaged' | 'version' });
+  { readonly ok: true; readonly value: T } | (Failure & { readonly reason: 'damaged' | 'version' });
 
 /** Returns one line without the line break. */
 export const encodeVersioned = (format: Format, value: object): string =>

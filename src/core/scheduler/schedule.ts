@@ -89,7 +89,7 @@ export class Schedule {
 export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule {
   const first = runPass(input, []);
   // Each further pass gives up the migrations that the last one could not complete.
-  for (let kept = first.arrivals.some(isDiverted) ? first.arrivals.filter(hasNode) : []; kept.length > 0; ) {
+  for (let kept = first.arrivals.some(isDiverted) ? first.arrivals.filter(hasNode) : []; kept.length > 0;) {
     const ids = kept.map(({ resource }) => resource.id);
     const { cluster, actions, arrivals } = runPass(input, ids);
     kept = arrivals.filter(arrival => ids.includes(arrival.resource.id) && isCompleted(arrival, actions));

@@ -125,7 +125,7 @@ export interface Selection {
 export function selectActions(activeTransition: ActiveTransition, limits: Limits): Selection {
   const draft = { ...activeTransition };
   const selected: GraphAction[] = [];
-  for (let hasFiredEvent = true; hasFiredEvent; ) {
+  for (let hasFiredEvent = true; hasFiredEvent;) {
     const fired = fireReadySynapses(draft, limits);
     for (const action of fired) if (action.kind !== 'pseudo_event') selected.push(action);
     hasFiredEvent = fired.some(({ kind }) => kind === 'pseudo_event');

@@ -22,8 +22,7 @@ interface Validation {
 
 /** `unknown`: the agent is missing or too slow, or its host is out of reach. */
 type Verdict =
-  | { readonly kind: 'accepted' | 'unknown' }
-  | { readonly kind: 'rejected'; readonly output: string };
+  { readonly kind: 'accepted' | 'unknown' } | { readonly kind: 'rejected'; readonly output: string };
 
 export async function validateChanges(
   validation: Validation,

@@ -63,8 +63,7 @@ interface Cluster {
 
 /** The new corosync.conf, or the reason against it. */
 type Outcome =
-  | { readonly document: Section; readonly result: string; readonly needsRestart?: boolean }
-  | Failure;
+  { readonly document: Section; readonly result: string; readonly needsRestart?: boolean } | Failure;
 
 const COMMAND = 'crm corosync link';
 const CHANGES = { add: planAddition, update: planUpdate, remove: planRemoval };

@@ -61,7 +61,7 @@ export class ExecutorReplacement {
     if (listing === undefined || !isQuiet() || !canBeTakenOver(listing)) return;
     this.#isPaused = sendSignal(pid, 'SIGSTOP');
     let hasSeenOnlyMonitors = false;
-    for (const end = performance.now() + findPauseLimit(listing); performance.now() < end; ) {
+    for (const end = performance.now() + findPauseLimit(listing); performance.now() < end;) {
       // Replies that the executor has sent before the pause arrive in this time.
       const wasPaused = readProcess(pid)?.state === 'stopped';
       await wait(POLL_MS);

@@ -105,6 +105,6 @@ function sendInput(transition: number, input: SchedulerInput): void {
   if (text !== undefined)
     port.postMessage(
       { kind: 'input', transition, text } satisfies WorkerMessage,
-      text.data && [text.data.buffer],
+      text.data ? [text.data.buffer] : [],
     );
 }

@@ -127,7 +127,7 @@ export class TlsSession {
 
   /** No record has bytes of two calls. Returns the problem, if there is one. */
   send(bytes: Uint8Array): string | undefined {
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const part = bytes.subarray(offset, offset + MAX_RECORD_BYTES);
       const sent = Number(gnutls().send(this.#transport.session, part, part.length));
       if (sent <= 0) return describeError(sent);

@@ -156,7 +156,7 @@ async function runProgram(program: string, words: readonly string[], signal?: Ab
     const { code, killed, stderr } = error as ExecFileException;
     if (code === 'ENOENT') throw new Error(`${program} is not installed`);
     if (killed) throw new Error(`${program} has not ended within ${PROGRAM_TIMEOUT_MS / 1000} s`);
-    throw new Error(stderr?.split('\n')[0] || `${program} has failed`);
+    throw new Error(stderr?.toString().split('\n')[0] || `${program} has failed`);
   }
 }
 

@@ -47,7 +47,7 @@ export function readNetwork(): Network {
   const first: [unknown] = [null];
   if (libc().getifaddrs(first) !== 0) throw new Error('cannot list the addresses');
   const [addresses, links] = [[] as HostObject[], new Map<string, boolean>()];
-  for (let pointer = first[0]; pointer !== null; ) {
+  for (let pointer = first[0]; pointer !== null;) {
     const { next, label, flags, address, mask } = koffi.decode(pointer, INTERFACE);
     const link = String(label).replace(/:.*/, '');
     links.set(link, (flags & linuxNumbers().IFF_RUNNING) !== 0);

@@ -199,7 +199,7 @@ test('a kill stops the processes before it searches for further children', async
   // The first search reads the environments, and the second finds the members.
   census.list = () => {
     searches += 1;
-    for (const end = performance.now() + 30_000; searches > 2 && readProcess(main.pid).state !== 'stopped'; )
+    for (const end = performance.now() + 30_000; searches > 2 && readProcess(main.pid).state !== 'stopped';)
       assert.ok(performance.now() < end, 'the daemon still runs');
     return list();
   };

@@ -49,8 +49,9 @@ export function Matrix({ overview, selection, places, unreadyPlaces }: MatrixPro
     scrollMargin: body.current?.offsetTop ?? 0,
   });
   useEffect(() => {
-    isPhone.addEventListener('change', virtualizer.measure);
-    return () => isPhone.removeEventListener('change', virtualizer.measure);
+    const measure = (): void => virtualizer.measure();
+    isPhone.addEventListener('change', measure);
+    return () => isPhone.removeEventListener('change', measure);
   }, [virtualizer]);
   const toggle = useCallback(
     (id: string) =>

@@ -218,7 +218,7 @@ function findPostponedLines(
   // The file can replace an object of the recipe. Its server would otherwise start on hosts that nobody has prepared.
   const ids = new Set(missing.flatMap(({ text }) => parseText(text).map(idOf)));
 
-  for (let count = 0; count < lines.size + ids.size; ) {
+  for (let count = 0; count < lines.size + ids.size;) {
     count = lines.size + ids.size;
     for (const { element, line } of statements) {
       const isPostponed =

@@ -28,8 +28,7 @@ export interface Deletion {
 }
 
 export type DeletionAction =
-  | Write
-  | { readonly kind: 'stop' | 'commit'; readonly from: XmlElement; readonly to: XmlElement };
+  Write | { readonly kind: 'stop' | 'commit'; readonly from: XmlElement; readonly to: XmlElement };
 
 type Next = Decision<DeletionAction>;
 

@@ -63,8 +63,7 @@ export interface Procedure {
 }
 
 export type Beginning =
-  | Pick<Procedure, 'request' | 'prefix' | 'stages'>
-  | { readonly refusals: readonly string[] };
+  Pick<Procedure, 'request' | 'prefix' | 'stages'> | { readonly refusals: readonly string[] };
 
 /** The constraints of a switchover name one service, whose id can be the beginning of another one. */
 export const isHoldOf = (prefix: string, id: string): boolean =>

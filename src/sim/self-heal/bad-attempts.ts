@@ -57,7 +57,7 @@ export function bringDown(world: World, victim: string): void {
       .services()
       .every(id => stripInstanceNumber(id) !== victim || world.truth.possiblyActiveOn(id).size === 0);
   world.queue.runFor(LONGEST_MONITOR_MS, isNoticed);
-  for (let busyAt = world.now; world.now < Math.min(busyAt + CALM_MS, defect.until); ) {
+  for (let busyAt = world.now; world.now < Math.min(busyAt + CALM_MS, defect.until);) {
     world.queue.runFor(SAMPLE_MS);
     if (!world.isComplete || !world.nodes.every(isIdle)) busyAt = world.now;
   }

@@ -148,7 +148,7 @@ class Trial extends Checker {
     const begin = Math.max(cluster.now, this.#scene?.healing?.causesEndAt ?? 0);
     // After attempts that hang, the next pause can be as long again.
     const limitMs = this.#operation.attempt === undefined ? MAX_DURATION_MS : 2 * MAX_DURATION_MS;
-    for (const end = begin + limitMs; problem !== undefined; ) {
+    for (const end = begin + limitMs; problem !== undefined;) {
       if (cluster.now > end) cluster.fail('settling', problem);
       cluster.queue.runFor(REST_MS / 3);
       if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < Math.max(cluster.disturbedUntil, begin))

@@ -27,11 +27,7 @@ export type Of<Kind extends SupervisorEffect['kind']> = Extract<SupervisorEffect
 
 /** The effects that take time. */
 export type Work =
-  | 'send-to-executor'
-  | 'store-cib'
-  | 'save-events'
-  | 'compute-transition'
-  | 'compute-device-placement';
+  'send-to-executor' | 'store-cib' | 'save-events' | 'compute-transition' | 'compute-device-placement';
 
 const ASSESSMENT_DELAY = 20;
 

@@ -333,7 +333,7 @@ const RETRY_DELAY_MS = 5;
 /** Writes a text completely. Loading the streams of Node.js would take longer than running a small tool. */
 function writeFully(descriptor: number, text: string): void {
   const bytes = Buffer.from(text);
-  for (let i = 0; i < bytes.length; ) {
+  for (let i = 0; i < bytes.length;) {
     try {
       i += writeSync(descriptor, bytes, i);
     } catch (error) {

@@ -155,7 +155,7 @@ export class FakeCorosync {
   }
 
   settle(): void {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       busy = false;
       for (const host of this.hosts) for (const stream of [0, 1]) busy = this.deliver(host, stream) || busy;
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isIP } from 'node:net';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createExampleValues } from '../../../../test/support/data/recipe-values.ts';
 import { isAddress } from '../../model/ip-addresses.ts';
 import { TEMPLATES } from './templates.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TEST_HOST } from '../../../../test/support/machines/host-properties.ts';
 import { Random } from '../../base/random.ts';
 import { addDuration, type Instant, instant, seconds } from '../../base/time.ts';

@@ -151,8 +151,7 @@ export interface Failure {
 }
 
 export type Outcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly refusal: FencingRefusal; readonly message: string };
+  { readonly ok: true } | { readonly ok: false; readonly refusal: FencingRefusal; readonly message: string };
 
 export interface ClientRequester {
   readonly kind: 'client';

@@ -26,11 +26,7 @@ export type Delivery =
 type Sender = Delivery['to'] | 'recorder';
 
 export type DaemonEffect =
-  | cibManager.Effect
-  | attributes.Effect
-  | fencer.Effect
-  | controller.Effect
-  | taskRelay.Effect;
+  cibManager.Effect | attributes.Effect | fencer.Effect | controller.Effect | taskRelay.Effect;
 
 export interface Clients {
   readonly clients: ReadonlyMap<

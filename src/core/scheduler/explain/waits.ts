@@ -72,7 +72,7 @@ export interface Stall {
 export function traceStall(stalled: Action): Stall {
   const chain: Relation[] = [];
   const positions = new Map<Action, number>();
-  for (let action = stalled; ; ) {
+  for (let action = stalled; ;) {
     const position = positions.get(action);
     if (position !== undefined) return { chain: chain.slice(0, position), loop: chain.slice(position) };
     positions.set(action, chain.length);

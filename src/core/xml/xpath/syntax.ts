@@ -18,20 +18,7 @@ export type Expression =
   | { readonly kind: 'path'; readonly from: PathStart; readonly steps: readonly Step[] };
 
 export type BinaryOperator =
-  | 'or'
-  | 'and'
-  | '='
-  | '!='
-  | '<'
-  | '<='
-  | '>'
-  | '>='
-  | '+'
-  | '-'
-  | '*'
-  | 'div'
-  | 'mod'
-  | '|';
+  'or' | 'and' | '=' | '!=' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | 'div' | 'mod' | '|';
 
 /** Start of a path: the root, the context node, or the nodes selected by an expression. */
 export type PathStart =

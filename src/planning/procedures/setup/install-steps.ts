@@ -14,12 +14,10 @@ export interface RestoredHost {
 
 /** The hosts until their start, and then the cluster. */
 export type InstallFacts =
-  | { readonly states: readonly RestoredHost[] }
-  | { readonly onlineNodes: readonly string[] };
+  { readonly states: readonly RestoredHost[] } | { readonly onlineNodes: readonly string[] };
 
 export type InstallAction =
-  | { readonly kind: 'keys' | 'sbd' | 'start' }
-  | { readonly kind: 'files'; readonly host: ClusterHost };
+  { readonly kind: 'keys' | 'sbd' | 'start' } | { readonly kind: 'files'; readonly host: ClusterHost };
 
 const START_TIMEOUT_MS = 60_000;
 

@@ -57,7 +57,7 @@ test('a series has the result of its single writes: text, version and number of 
   for (let run = 0; run < 100; run += 1) {
     const writes = Array.from({ length: 40 }, () => drawWrite(random));
     let cib = CIB;
-    for (let i = 0; i < writes.length; ) {
+    for (let i = 0; i < writes.length;) {
       const series = applyHistorySeries(cib, writes, i);
       let changes = 0;
       for (const { request } of writes.slice(i, i + (series?.length ?? 1))) {

@@ -143,7 +143,7 @@ function admitRequest(turn: Turn, request: Request, cib: XmlElement): Request | 
 
 function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMessage[]): XmlElement {
   let cib = before;
-  for (let i = 0; i < writes.length; ) {
+  for (let i = 0; i < writes.length;) {
     const write = writes[i] as CibWriteMessage;
     const series = applyHistorySeries(cib, writes, i);
     const outcome = series ?? computeOutcome(turn, cib, { from: turn.env.node.name, write });
@@ -228,7 +228,7 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
 
   // A series is reported to one sender, so the deferred writes of several nodes are applied one by one.
   const isOfOneNode = writes.every(({ from }) => from === writes[0]?.from);
-  for (let i = 0; i < writes.length; ) {
+  for (let i = 0; i < writes.length;) {
     const { from, write } = writes[i] as State['deferredWrites'][number];
     const series = isOfOneNode ? applyHistorySeries(getCib(turn), messages, i) : undefined;
     if (series === undefined) applyWrite(turn, from, write);
