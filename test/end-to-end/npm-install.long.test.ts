@@ -13,19 +13,15 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { HOST_PATH as PATH } from '../support/hosts/host-path.ts';
 
 const PROJECT = join(import.meta.dirname, '../..');
 const FOLDER = mkdtempSync(join(tmpdir(), 'npm-'));
 const NOBODY = 65534;
 chmodSync(FOLDER, 0o755);
 after(() => rmSync(FOLDER, { recursive: true, force: true }));
-
-const PATH = (process.env.PATH ?? '')
-  .split(delimiter)
-  .filter(folder => !folder.includes('node_modules'))
-  .join(delimiter);
 
 /** As in a user's terminal: the host's own Node.js, and no settings of an outer npm that concern this project. */
 const ENVIRONMENT = {

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { HOST_PATH } from '../support/hosts/host-path.ts';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
 
@@ -25,7 +26,7 @@ export function buildRelease({ commit }: Release): string {
   const archive = execFileSync('git', ['archive', commit], { cwd: PROJECT, maxBuffer: 1024 ** 3 });
   // Biome refuses to check a project that contains a second configuration.
   execFileSync('tar', ['-x', '--exclude=biome.json'], { cwd: folder, input: archive });
-  execFileSync('sh', ['scripts/setup'], { cwd: folder });
+  execFileSync('sh', ['scripts/setup'], { cwd: folder, env: { ...process.env, PATH: HOST_PATH } });
   execFileSync('sh', ['scripts/build'], { cwd: folder });
   writeFileSync(stamp, '');
   return folder;

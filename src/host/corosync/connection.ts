@@ -1,6 +1,7 @@
 /** One connection to Corosync: the process group of the cluster's `pacemakerd`, and quorum. */
 import koffi, { type TypeObject } from 'koffi';
 import { describeError } from '../../core/base/failure.ts';
+import { pollDescriptor } from '../process/poll-descriptor.ts';
 import {
   CPG_REASON,
   CS_ERR_TRY_AGAIN,
@@ -255,7 +256,7 @@ export class CorosyncConnection {
   #poll(handle: unknown, library: Pollable): void {
     const descriptor = [0];
     check('fd_get', library.getDescriptor(handle, descriptor));
-    const poll = koffi.node.poll(descriptor[0] ?? 0, { readable: true, disconnect: true }, () => {
+    const poll = pollDescriptor(descriptor[0] ?? 0, { readable: true, disconnect: true }, () => {
       if (this.#isClosed) return;
       const end = performance.now() + MAX_DISPATCH_MS;
       let status: number;

@@ -1,5 +1,6 @@
 /** The event loop of Node.js in the form that libqb asks for: it adds descriptors to watch, and jobs to run later. */
 import koffi from 'koffi';
+import { pollDescriptor } from '../process/poll-descriptor.ts';
 import { libqb } from './library.ts';
 
 /** Event flags of poll(2). */
@@ -23,12 +24,6 @@ export const guardCallback =
     }
   };
 
-interface Interest {
-  readonly readable: boolean;
-  readonly writable: boolean;
-  readonly disconnect: boolean;
-}
-
 const watchers = new Map<number, { readonly close: () => void }>();
 
 function removeDescriptor(descriptor: number): number {
@@ -47,15 +42,13 @@ function addDescriptor(
 ): number {
   removeDescriptor(descriptor);
   const { types } = libqb();
-  const interest: Interest = {
+  const interest = {
     readable: (events & POLLIN) !== 0,
     writable: (events & POLLOUT) !== 0,
     disconnect: true,
   };
-  // The first parameter is a status, which the type of `poll` lacks.
-  const watcher = koffi.node.poll(descriptor, interest, (...parameters: readonly unknown[]) => {
+  const watcher = pollDescriptor(descriptor, interest, ({ readable, writable, disconnect }) => {
     if (watchers.get(descriptor) !== watcher) return;
-    const { readable, writable, disconnect } = parameters.at(-1) as Interest;
     const flags = (readable ? POLLIN : 0) | (writable ? POLLOUT : 0) | (disconnect ? POLLHUP | POLLIN : 0);
     const result = koffi.call(dispatch, types.dispatch, descriptor, flags, data) as number;
     if (result < 0 && watchers.get(descriptor) === watcher) removeDescriptor(descriptor);
