@@ -23,6 +23,7 @@ const CHECK_USER = "CREATE USER monitor@localhost IDENTIFIED BY 'swordfish'";
 const RESTORE_SERVICES = `set -e; mv /etc/mysql/mariadb.conf.d/99-galera.cnf /root; systemctl start mariadb
   mariadb -e "CREATE DATABASE shop; CREATE USER shop IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO shop; ${CHECK_USER}"
   systemctl disable --now mariadb redis-server; mv /root/99-galera.cnf /etc/mysql/mariadb.conf.d
+  install -d -o mysql -g mysql /var/log/mysql
   printf '%s\\n' 'masterauth secret' 'appendonly yes' >>/etc/redis/redis.conf`;
 const LIST_FILES = `cd /; find etc/corosync/corosync.conf etc/corosync/authkey var/lib/pacemaker/lrm/secrets -type f | sort | xargs sha256sum
   stat -c '%a %U %n' etc/corosync/authkey var/lib/pacemaker/lrm/secrets/*/*`;
