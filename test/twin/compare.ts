@@ -1,7 +1,7 @@
 /**
  * Compares a run of this project with the recordings of Pacemaker. Where the two releases differ from each other, the
  * newer one counts. A fact that follows 2.1 is a difference like any other, and needs its row in the manual.
- * The same holds for the earlier releases of this project, and no service may stop that continued with any of them.
+ * The same holds for the release before this one, and no service may stop that continued with it.
  */
 import type { Observation } from './cluster.ts';
 import { type Facts, readFacts } from './facts.ts';

@@ -25,9 +25,9 @@ import { digestRealMetadata } from './stand-ins.ts';
 const USAGE = `Usage: npm run twin -- COMMAND [OPTIONS] [TOPIC | SCENARIO | PREFIX* | drawn-SEED[..SEED]]...
 
   list      the scenarios and their recordings
-  record    run Debian's Pacemaker or an earlier release on lab hosts, for the scenarios without a recording
+  record    run Debian's Pacemaker or the release before on lab hosts, for the scenarios without a recording
               --release ${RELEASES.join('|')} (default: all)   --again: also for those with one
-              --packages FOLDER: has the package of the earlier release (default: build it from git)
+              --packages FOLDER: has the package of the release before (default: build it from git)
   lab       run this project on lab hosts, and compare
               --packages FOLDER: install its packages (default: copy the files of the last "npm run build")
   replay    run this project on the simulator, and compare

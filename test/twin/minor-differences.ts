@@ -80,16 +80,7 @@ export const MINOR_DIFFERENCES: Readonly<Record<string, string>> = {
     'Pacemaker has `status` only after an error. Ours always has it, as older scripts expect.',
 };
 
-/** From the earlier releases of this project. Each needs a line in the changelog. */
+/** From the release before. Each needs a line in the changelog. */
 export const RELEASE_DIFFERENCES: Readonly<Record<string, string>> = {
-  'the operations': 'The shell warns of a new service without a monitor.',
-  'New findings of the health':
-    'The shell warns of a change after which a service would not survive the loss of a node.',
-  'The advice for an active resource':
-    'The refusal advises --force. A stop before the deletion would interrupt the later members of its group.',
-  'What stops':
-    'A deletion stops only the deleted resources, as in 0.3.0. In 0.4.0 it also stopped those that depend on them.',
   'The cause of a stop': 'A plan names the cause of a stop in the place of "node availability".',
-  'The services that continue':
-    'The shell waits for the stop of a deleted resource, and prints that. Its dependents are shielded meanwhile.',
 };

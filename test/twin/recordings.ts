@@ -1,4 +1,4 @@
-/** Observations as files: those of Pacemaker and of earlier releases in `recordings/`, and the last ones of this project in a cache. */
+/** Observations as files: those of Pacemaker and of the release before in `recordings/`, and the last ones of this project in a cache. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,13 +8,14 @@ import { listLines, type Scenario } from './scenario.ts';
 
 /** The oldest first. */
 const PACEMAKER_RELEASES = ['2.1', '3.0'] as const;
-const OWN_RELEASES = ['0.3.0', '0.4.0'] as const;
-export const RELEASES = [...PACEMAKER_RELEASES, ...OWN_RELEASES] as const;
+/** The release before this one, of this project. */
+const OWN_RELEASE = 'previous';
+export const RELEASES = [...PACEMAKER_RELEASES, OWN_RELEASE] as const;
 export type Release = (typeof RELEASES)[number];
 export type Source = Release | 'lab' | 'replay';
 
 export const listReferences = ({ reference }: Scenario): readonly Release[] =>
-  reference === undefined ? PACEMAKER_RELEASES : OWN_RELEASES;
+  reference === undefined ? PACEMAKER_RELEASES : [OWN_RELEASE];
 
 export interface Recording {
   /** Of the metadata of the real agents, which are not kept. */

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 export interface Scenario {
   /** Unique among all topics: lower-case words with hyphens. */
   readonly name: string;
-  /** Compares with the earlier releases of this project in the place of Pacemaker. */
-  readonly reference?: 'own-releases';
+  /** Compares with the release before this one, in the place of Pacemaker. */
+  readonly reference?: 'previous';
   /** The number of members of the cluster: node1, node2, …. Default: 2. */
   readonly nodes?: number;
   /** The number of further hosts, on which `pacemaker-remoted` runs. */
@@ -47,7 +47,7 @@ export interface AcceptedDifference {
   readonly pacemaker?: RegExp;
   readonly ours?: RegExp;
   /** The fact must have the value that it has in this release. */
-  readonly follows?: '2.1' | '0.3.0';
+  readonly follows?: '2.1';
 }
 
 /** The exports of a file in `scenarios/`. */

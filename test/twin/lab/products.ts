@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { buildReleasedPackage } from '../../lab/releases.ts';
+import { buildReleasedPackage, PREVIOUS } from '../../lab/releases.ts';
 import type { Release } from '../recordings.ts';
 
 type Role = 'cluster' | 'remote';
@@ -29,16 +29,11 @@ function findPackage(folder: string, prefix: string): string {
   return resolve(folder, name);
 }
 
-const COMMITS = { '0.3.0': '046eacae', '0.4.0': 'c8cba41c' };
-
-/** An earlier release of this project is built from git, unless `packages` names the folder of its package. */
+/** The release before this one is built from git, unless `packages` names the folder of its package. */
 export function selectRelease(release: Release, packages: string | undefined, folder: string): Product {
   if (release === '2.1' || release === '3.0') return selectPacemaker(release, folder);
-  const file =
-    packages === undefined
-      ? buildReleasedPackage({ version: release, commit: COMMITS[release] })
-      : findPackage(packages, `pacemaker-ts_${release}`);
-  return selectOurs(dirname(file), folder, release);
+  const source = packages ?? join(dirname(buildReleasedPackage(PREVIOUS)), 'packages');
+  return selectOurs(source, folder, PREVIOUS.version);
 }
 
 /** Debian's Pacemaker is installed in the root, except for `pacemaker-remote`, which conflicts with it. */

@@ -29,7 +29,7 @@ export async function findDifferences(
 
 export function testReplays(scenarios: readonly Scenario[]): void {
   for (const scenario of scenarios) {
-    test(`${scenario.name} runs as on ${scenario.reference ? 'the earlier releases' : 'Pacemaker'}`, {
+    test(`${scenario.name} runs as on ${scenario.reference ? 'the release before' : 'Pacemaker'}`, {
       skip: findReplayObstacle(scenario) ?? false,
     }, async context => {
       const { observations } = await replayScenario(scenario);

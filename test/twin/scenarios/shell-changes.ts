@@ -1,4 +1,4 @@
-/** The commands of `crm` that change a cluster, compared with the earlier releases of this project. */
+/** The commands of `crm` that change a cluster, compared with the release before this one. */
 import type { AcceptedDifference, Scenario } from '../scenario.ts';
 
 const declare = (ids: string): string => ids.replace(/(\S+) ?/g, 'primitive $1 ocf:twin:Service\n');
@@ -108,7 +108,7 @@ const CHANGES: Readonly<Record<string, Partial<Scenario> & Pick<Scenario, 'steps
 
 export const scenarios: readonly Scenario[] = Object.entries(CHANGES).map(([name, change]) => ({
   name: `shell-${name}`,
-  reference: 'own-releases',
+  reference: 'previous',
   nodes: 1,
   configuration: SHOP,
   ...change,
@@ -116,41 +116,9 @@ export const scenarios: readonly Scenario[] = Object.entries(CHANGES).map(([name
 
 export const accepted: readonly AcceptedDifference[] = [
   {
-    row: 'the operations',
-    step: /^shell-(?:pushes-other-address|renames-member|undoes-new-member)/,
-    fact: /^command 0 errors$/,
-    ours: /^WARNING: \S+ it has no monitor.*\n(?:INFO: waiting for the stop of address\n)?$/,
-  },
-  {
-    row: 'New findings of the health',
-    step: /^shell-sets-standby\/1$/,
-    fact: /^command 0 errors$/,
-    ours: /^WARNING: with this, shop would stay down after the loss of node2\nWARNING: this interrupts database, address, disk\n$/,
-  },
-  {
-    row: 'The advice for an active resource',
-    step: /^shell-refuses-active-resource\/1$/,
-    fact: /^command [01] errors$/,
-    ours: /^ERROR: resource address is active on node node1; (?:--force ends and deletes it|"crm --force" renames it anyway), /,
-  },
-  // 0.4.0 has stopped services that 0.3.0 left alone, and has left `target-role=Stopped` behind.
-  {
-    row: 'What stops',
-    step: /^shell-(?:deletes|erases|pushes-without|replaces|commits|undoes|refuses-(?:forced|other))/,
-    fact: /^(?:calls|order|command \d (?:output|errors))/,
-    follows: '0.3.0',
-  },
-  { row: 'What stops', step: /^shell-(?:undoes-deletion|refuses-forced)/, fact: /^cib /, follows: '0.3.0' },
-  {
     row: 'The cause of a stop',
     step: /^shell-(?:refuses-other-token\/1|undoes-new-member\/2)$/,
     fact: /^command 0 output$/,
     ours: /^This would happen:\n {2}\* address stops on node1 \(address is being deleted\)\nActions:\n {2}stop address on node1\nInterrupted:/m,
-  },
-  {
-    row: 'The services that continue',
-    step: /^shell-deletes-member-that-others-follow/,
-    fact: /^command 0 errors$/,
-    ours: /^INFO: waiting for the stop of database\n$/,
   },
 ];
