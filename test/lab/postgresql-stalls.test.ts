@@ -1,6 +1,5 @@
 /** The disks of the WAL stop answering, while a client writes. Logins and reads still work. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { WAL_STALLED } from '../../src/core/postgresql/attributes.ts';
 import { waitUntil } from './hosts.ts';
@@ -44,13 +43,14 @@ testOnHosts(
       });
 
     await context.test('a lasting stall of the primary loses no row', async () => {
-      const root = `/proc/${(await hosts.control('pid', primary)).trim()}/root/etc`;
       await disks.begin(primary);
       const begin = Date.now();
       // A lab host cannot end while its processes wait for a disk.
-      await waitUntil('the primary is switched off', async () => !existsSync(root), SLOW_MS).finally(() =>
-        disks.end(primary),
-      );
+      await waitUntil(
+        'the primary is switched off',
+        async () => !(await hosts.succeeds(primary, 'true')),
+        SLOW_MS,
+      ).finally(() => disks.end(primary));
 
       const stalledAt = Date.now();
       await site.waitForStates(() => (site.client.readWrites().at(-1)?.time ?? 0) > stalledAt, standby);
