@@ -407,7 +407,9 @@ const isProbing = memoize((status: ClusterStatus): boolean => {
 export function awaitsFirstReport(status: ClusterStatus, supply: Supply): boolean {
   const { id } = supply.top;
   if (findDownTime(status, id) || isUnprobed(status, supply)) return false;
-  if (hasCurrentNotes(status) && !hasNotedOutage(status, id)) return awaitsProbe(status, supply);
+  // A DC that has not joined yet is new, even if the notes have its name.
+  const hasOwnNotes = hasCurrentNotes(status) && !status.dc?.pending;
+  if (hasOwnNotes && !hasNotedOutage(status, id)) return awaitsProbe(status, supply);
   return listNodesWithoutResult(status, supply).some(
     ({ online, pending }) => pending || (online && isProbing(status)),
   );

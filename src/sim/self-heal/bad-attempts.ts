@@ -83,8 +83,12 @@ export function playBadAttempt(world: World, attempt: BadAttempt, original?: Mea
   const host = world.nodes.find(({ member }) => world.truth.roleOn(need.service, member.name) !== undefined);
   // Only an attempt makes the victim active, but both runs must get the same standby or shutdown.
   const needNode = host?.index ?? original?.needNode;
+  const crash = new CrashAtMonitor(world, need.service);
+  if (need.kind === 'crash') world.addChecker(crash);
   causeNeed(world, need, needNode);
   world.queue.runFor(AFTERMATH_MS);
+  // A service that has been down all this time must not crash later, when the causes count as ended.
+  world.removeChecker(crash);
   downtimes.end();
   if (need.kind === 'revoke-ticket') returnTicket(world, need.service);
   for (const defect of defects) defect.until = world.now;
@@ -93,7 +97,6 @@ export function playBadAttempt(world: World, attempt: BadAttempt, original?: Mea
 
 function causeNeed(world: World, { kind, service }: Need, index: number | undefined): void {
   if (kind === 'revoke-ticket') requestUntilAccepted(world, setTicket(false));
-  if (kind === 'crash') world.addChecker(new CrashAtMonitor(world, service));
   if (index === undefined) return;
   const number = index + 1;
   if (kind === 'standby') requestUntilAccepted(world, setStandby(number, true));
