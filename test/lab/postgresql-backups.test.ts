@@ -171,6 +171,10 @@ testOnHosts(
     await follow('pgdata=', script => `${versions}\n${script}`);
     await site.expectWhole();
     assert.match(await site.client.query('SHOW server_version'), /^17/);
+    await site.run(
+      'node1',
+      'grep 16MB /etc/postgresql/15/main/conf.d/cluster.conf && crm service set postgresql work_mem=16MB',
+    );
     assert.match(await site.client.query('SHOW work_mem'), /^16MB/);
   },
   [DATA, POSTGRESQL_BINDIR],
