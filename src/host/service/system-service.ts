@@ -36,7 +36,7 @@ export class SystemService {
     raiseCoreLimitOfAgents();
     // `crm report` of crmsh finds a running cluster by this name at the start of a command line.
     if (daemon === 'pacemakerd') process.title = 'pacemaker-controld (part of pacemakerd)';
-    // The name that `ps`, `pidof` and `killall` compare. Node.js calls its main thread "MainThread".
+    // The name that `ps`, `pidof` and `killall` compare. Node.js calls its main thread "node-MainThread".
     writeFileSync('/proc/self/comm', daemon);
     this.account = process.getuid?.() === 0 ? findClusterAccount() : undefined;
     if (this.account !== undefined) {

@@ -24,7 +24,7 @@ const AFTERMATH_TICKS = 1000;
 /** The executor can notice an end this late. */
 const NOTICE_TICKS = 50;
 /** A new process with such a name is no sign of a restart. */
-const COMMON_PROGRAM = /^(?:(?:ba|da)?sh|sleep|su|runuser|node|MainThread)$/;
+const COMMON_PROGRAM = /^(?:(?:ba|da)?sh|sleep|su|runuser|node|(?:node-)?MainThread)$/;
 
 interface Crash {
   readonly entry: ProcessEntry;
