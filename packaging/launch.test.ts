@@ -180,7 +180,10 @@ test("without a pinned Node.js that starts, a tool runs with the host's first th
 
 test('with an old Node.js, the error has its version and the needed one', context => {
   const output = launchWith(context, { 'first/node': imitateNode('v24.21.0') });
-  assert.match(output, /needs Node.js 26 or later.*first.node is v24.21.0.\nInstall it/);
+  assert.match(
+    output,
+    /needs Node.js 26 or later.*first.node is v24.21.0.\nInstall the package libatomic1.*\nOr install Node.js/,
+  );
 });
 
 test('a later Node.js gets no tuning for V8, and still no debugger', context => {
