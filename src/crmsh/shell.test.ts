@@ -110,8 +110,8 @@ test('deleting an object also deletes or simplifies the objects that refer to it
   const { crm, takeOutput, takeErrors } = createBench(context);
   const text = `node n1
 primitive a Dummy
-primitive b Dummy
-primitive c Dummy
+primitive b Dummy op monitor interval=10s
+primitive c Dummy op monitor interval=10s
 group g a b
 location l g inf: n1
 colocation k inf: a b c
@@ -142,7 +142,11 @@ location l g inf: n1
 
 test('start and stop set the target role of a resource or, for a cloned resource, of its clone', async context => {
   const { crm, takeOutput, takeErrors } = createBench(context);
-  for (const line of ['primitive a Dummy meta target-role=Started', 'clone c a', 'primitive b Dummy']) {
+  for (const line of [
+    'primitive a Dummy meta target-role=Started op monitor interval=10s',
+    'clone c a',
+    'primitive b Dummy op monitor interval=10s',
+  ]) {
     assert.ok(await crm('configure', ...line.split(' ')), takeErrors());
   }
   assert.ok(await crm('resource', 'stop', 'a', 'b'), takeErrors());
@@ -184,7 +188,7 @@ configure
 
 test('commands can be abbreviated, and completion includes resources and options', async context => {
   const { crm, takeOutput, createShell } = createBench(context);
-  assert.ok(await crm('cfg', 'prim', 'address', 'Dummy'));
+  assert.ok(await crm('cfg', 'prim', 'address', 'Dummy', 'op', 'monitor', 'interval=10s'));
   assert.ok(await crm('conf', 'show', 'address'));
   assert.equal(takeOutput(), 'primitive address Dummy \\\n\top monitor interval=10s\n');
   const shell = createShell();
