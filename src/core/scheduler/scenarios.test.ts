@@ -19,6 +19,7 @@ const promotable = (meta = '') =>
   `primitive db Dummy op monitor interval=10 role=Promoted on-fail=demote op monitor interval=11; clone m db meta promotable=true ${meta};
   node 1: n1 attributes master-db=10; node 2: n2 attributes master-db=5`;
 const SERVICE = 'primitive ip Dummy; colocation with-m inf: ip m:Promoted; order after-m m:promote ip:start';
+const BLOCKED_GROUP = `${A}; ${stop('a')}; primitive b Dummy; primitive c Dummy; group g b c; location g-on-n1 g 10: n1; order o a g`;
 const SWITCHOVER = 'node 2: n2 attributes master-db=5000';
 const REMOTE = `primitive far ocf:pacemaker:remote params reconnect_interval=0 op monitor interval=10; location far-n1 far 10: n1;
   primitive a Dummy; location on-far a 10: far`;
@@ -198,6 +199,16 @@ const SCENARIOS = {
     tickets: ['site'],
     event: { ticketsRevoked: ['site'] },
     changes: 'Demote db:0 n1',
+  },
+  'a database that is colocated with a blocked group is neither started nor promoted': {
+    running: '',
+    change: `${BLOCKED_GROUP}; ${promotable('clone-max=1')}; colocation with-g inf: m g`,
+    changes: 'Promote db:0 n1 blocked; Start b n1 blocked; Start c n1 blocked',
+  },
+  'a resource is blocked after one that is colocated with a blocked group': {
+    running: '',
+    change: `${BLOCKED_GROUP}; primitive d Dummy; primitive e Dummy; location e-on-n1 e 10: n1; colocation with-g inf: d g; order p d e`,
+    changes: 'Start b n1 blocked; Start c n1 blocked; Start d n1 blocked; Start e n1 blocked',
   },
   'a ban of the promoted role causes a switchover': {
     running: promotable(),

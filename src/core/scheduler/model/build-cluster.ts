@@ -44,7 +44,7 @@ export function buildCluster(
     nextActionId: 1,
     hasRemoteNodes: nodes.some(node => node.status.kind !== 'cluster'),
     deferredChecks: [],
-    updates: { depth: 0, waiting: [] },
+    updates: { depth: 0, waiting: [], blockedDependents: [] },
     blockedTops: new Map(),
   };
   for (const node of nodes) (node as { cluster: Cluster }).cluster = cluster;

@@ -49,8 +49,14 @@ export interface Cluster {
   nextActionId: number;
   hasRemoteNodes: boolean;
   readonly deferredChecks: DeferredCheck[];
-  /** Nesting depth of action updates, and the actions to update when the current input is done. */
-  readonly updates: { depth: number; readonly waiting: Action[] };
+  readonly updates: {
+    /** Nesting depth of action updates. */
+    depth: number;
+    /** The actions to update when the current input is done. */
+    readonly waiting: Action[];
+    /** The actions that a colocation has blocked. */
+    readonly blockedDependents: Action[];
+  };
   readonly blockedTops: Map<Resource, BlockedTop>;
 }
 

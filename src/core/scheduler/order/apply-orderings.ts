@@ -13,7 +13,11 @@ import type { Resource } from '../model/resource.ts';
 import { getHighestRole } from '../model/tree.ts';
 import { belongsInGraph, hasLoop, isInputInGraph } from './inputs.ts';
 import { orderProbes } from './order-probes.ts';
-import { updateActionForOrderings, updateBlockedDependents } from './update-actions.ts';
+import {
+  updateActionForOrderings,
+  updateAfterBlockedDependents,
+  updateBlockedDependents,
+} from './update-actions.ts';
 
 /** Turns all orderings into relations between actions, and updates the actions accordingly. */
 export function applyOrderings(cluster: Cluster): void {
@@ -30,6 +34,7 @@ export function applyOrderings(cluster: Cluster): void {
   // The probes follow the relations of the other actions, so those must exist by now.
   orderProbes(cluster);
   for (const action of listNewestFirst(cluster)) updateActionForOrderings(action);
+  updateAfterBlockedDependents(cluster);
 
   // The search for loops needs the final flags: only actions that are in the graph can wait for each other.
   disableInvalidInputs(cluster);

@@ -1,6 +1,7 @@
 import type { Action } from '../model/action.ts';
 import { findNewestAction, findNewestNotification, formatNotifyKey } from '../model/action-index.ts';
 import { blockAction, is, setFlag } from '../model/action-state.ts';
+import type { Cluster } from '../model/cluster.ts';
 import { ACTION, CHANGED, has, ORDER } from '../model/flags.ts';
 import type { OrderingUpdate } from '../model/methods.ts';
 import type { Node } from '../model/node.ts';
@@ -99,6 +100,15 @@ export function updateBlockedDependents(action: Action): void {
   if (canBlockDependents(action)) runSteps([blockDependentsOf(action)]);
 }
 
+/**
+ * Updates the actions after those that a colocation has blocked. They can have had their turn before that: the promotion after a blocked
+ * start would then stay in the graph, and wait for ever.
+ */
+export function updateAfterBlockedDependents({ updates }: Cluster): void {
+  // An update can block further dependents, which join the list.
+  for (const action of updates.blockedDependents) runSteps([updateOutputs(action)]);
+}
+
 /** Limit of nested updates, for the call stack. */
 const MAX_DEPTH = 100;
 
@@ -128,8 +138,13 @@ function runSteps(steps: Step[]): void {
 
 function continueBlocking({ blocked }: BlockingStep, steps: Step[]): void {
   const { done, value } = blocked.next();
-  if (done === true) steps.pop();
-  else steps.push(updateFromInputs(value), blockDependentsOf(value));
+  if (done === true) {
+    steps.pop();
+    return;
+  }
+
+  value.cluster.updates.blockedDependents.push(value);
+  steps.push(updateFromInputs(value), blockDependentsOf(value));
 }
 
 function beginInputs(step: InputsStep): number {
