@@ -118,6 +118,16 @@ test('a crash counts if a cleanup deletes it before the next transition', () => 
   assert.equal(shop.crashAndRestart().service.state, 'unstable');
 });
 
+test('a crash counts if a cleanup deletes it before the first transition of a new DC', () => {
+  const shop = new Shop().writeNotes('former-dc').report('monitor', 'failed').deleteRecords();
+  assert.equal(shop.writeNotes().service.state, 'down');
+});
+
+test('a history that is replaced before its node has joined a new DC leaves no note of a crash', () => {
+  const shop = new Shop().writeNotes('former-dc').report('monitor', 'failed');
+  assert.deepEqual(listDeletedCrashes(shop.deleteRecords(undefined, 'accepted').status.cib), []);
+});
+
 test('the cleanup of a recovered crash is no outage', () => {
   const shop = new Shop().crashAndRestart().wait(100).writeNotes().deleteRecords();
   assert.equal(shop.writeNotes().service.state, 'changing');

@@ -106,14 +106,15 @@ export class Shop {
     ]);
   }
 
-  /** As the expiry of a failure does, or a cleanup of all records. The DC observes that. */
-  deleteRecords(ids = [...this.#records.keys()]): this {
+  /** As the expiry of a failure does, or a cleanup of all records. The DC observes that, with the node in this phase of its join. */
+  deleteRecords(ids = [...this.#records.keys()], joinPhase = 'confirmed'): this {
     const before = this.#cib;
     for (const id of ids) this.#records.delete(id);
     this.#setChildren('lrm_resource', () => [...this.#records.values()]);
     const state = {
       cib: this.#cib,
       view: { peers: new Set(['n1']) },
+      dcState: { joins: new Map([['n1', { phase: joinPhase }]]) },
       pendingWrites: new Map(),
       nextRequest: 0,
     };

@@ -19,7 +19,7 @@ import { readOperationRecords } from '../../../operation-history/operation-recor
 import { findRunFailure } from '../../../operation-history/runs.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import { element, idOf, type XmlElement } from '../../../xml/element.ts';
-import { isWriting, type Turn, writeCib, writeClusterState } from '../turn.ts';
+import { hasJoined, isWriting, type Turn, writeCib, writeClusterState } from '../turn.ts';
 import type { CibChange } from './cib-changes.ts';
 
 /** No action depends on the notes, so no recovery waits for this write. */
@@ -47,16 +47,15 @@ export function noteDeletedCrashes(
   before: XmlElement | undefined,
   changes: readonly CibChange[],
 ): void {
+  const { probations, dc } = readServiceNotes(turn.state.cib);
+  const hasOwnNotes = dc === turn.env.node.name;
   const deletions = changes
     // Only the deletion of a history or of a failure names a resource.
     .filter(change => 'resource' in change)
     // The services of a fenced node are down anyway, and their failover must not wait.
-    .filter(({ node }) => !hasLeft(turn, node));
-  if (deletions.length === 0) return;
-
-  // Until the first transition of this DC, the notes name another one. A merge of CIBs can then replace all histories, which is no cleanup.
-  const { probations, dc } = readServiceNotes(turn.state.cib);
-  if (dc !== turn.env.node.name) return;
+    .filter(({ node }) => !hasLeft(turn, node))
+    // Under a new DC, a merge of CIBs or a join can replace an outdated history, which is no cleanup. After its join, a node's history is current.
+    .filter(({ node }) => hasOwnNotes || hasJoined(turn.state, nodeName(node)));
 
   // The notes already have a crash whose run has a probation.
   const crashes = deletions.flatMap(({ node, resource }) => {
