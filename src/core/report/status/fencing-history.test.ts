@@ -36,6 +36,12 @@ test('a failed fencing names the node that has succeeded later', () => {
   assert.match(formatFailure(FAILURE, { ...SUCCESS, delegate: 'n1' }, SUCCESS), /attempt from n1/);
 });
 
+test('the failed power-on of a reboot is not called an unfencing', () => {
+  const failure = { ...FAILURE, action: 'on' };
+  assert.match(formatFailure(failure), /^unfencing of n3 failed/);
+  assert.match(formatFailure({ ...failure, client: 'pacemaker-fenced' }), /^turning on of n3 failed/);
+});
+
 test('an earlier success, and one of another action or target, are no later attempt', () => {
   const others = [
     { ...SUCCESS, action: 'on' },

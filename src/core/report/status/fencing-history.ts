@@ -1,6 +1,7 @@
 import { lookUp } from '../../base/table.ts';
 import { type Instant, instant } from '../../base/time.ts';
 import type { TimeZone } from '../../model/calendar.ts';
+import { POWER_ON_CLIENT } from '../../model/fence-parameters.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../../xml/element.ts';
 import { type Outline, section } from '../outline.ts';
@@ -101,11 +102,15 @@ export function fencingOutline(
 const ACTION_NAMES: Readonly<Record<string, string>> = { on: 'unfencing', off: 'turning off' };
 const STATE_NAMES = { pending: 'pending', success: 'successful', failed: 'failed' } as const;
 
+/** The `on` at the end of a reboot gives the host its power back, and not its access to a disk. */
+const nameAction = ({ action, client }: FencingEvent): string =>
+  client === POWER_ON_CLIENT ? 'turning on' : (lookUp(ACTION_NAMES, action) ?? action);
+
 export function formatFencingEvent(
   event: FencingEvent,
   { isComplete, timeZone }: FencingTextOptions,
 ): string {
-  const { target, action, state, client, origin, delegate, completed, reason, laterSuccessBy } = event;
+  const { target, state, client, origin, delegate, completed, reason, laterSuccessBy } = event;
   const when = isComplete ? 'completed' : `last-${STATE_NAMES[state]}`;
   const parts = [
     ...(delegate === undefined ? [] : [`delegate=${delegate}`]),
@@ -115,7 +120,7 @@ export function formatFencingEvent(
   ];
   const reasonText = reason === undefined ? '' : ` (${reason})`;
   const note = laterSuccessBy === undefined ? '' : ` (a later attempt from ${laterSuccessBy} succeeded)`;
-  return `${lookUp(ACTION_NAMES, action) ?? action} of ${target} ${STATE_NAMES[state]}${reasonText}: ${parts.join(', ')}${note}`;
+  return `${nameAction(event)} of ${target} ${STATE_NAMES[state]}${reasonText}: ${parts.join(', ')}${note}`;
 }
 
 /** The `fence_history` element. */
