@@ -67,7 +67,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   sudo: 3,
   systemd: 2,
   'two-nodes-manual': 1,
-  upgrade: 4,
+  upgrade: 5,
   'url-check': 5,
   'verified-stops': 3,
   'virtual-machines': 5.5,

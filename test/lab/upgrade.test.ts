@@ -121,6 +121,34 @@ for (const count of [3, 2]) {
   );
 }
 
+testOnHosts('mixed releases fail over, with either as the DC', 3, async hosts => {
+  const { cluster, services, upgrade } = await startOldCluster(hosts);
+  const findDc = async () => (await hosts.execute('node1', 'crmadmin --dc_lookup --quiet')).trim();
+  const failOverFrom = async (host: string): Promise<void> => {
+    const service = `from-${host}`;
+    await services.add(service, { host });
+    await services.waitUntilActive(service, { on: host });
+    await hosts.control('kill', host);
+    await services.waitUntilActive(service, { notOn: host });
+    await cluster.waitUntilOnline();
+    await settle(hosts, 'node1');
+  };
+  const oldDc = await findDc();
+  const [newHost, oldHost] = hosts.names.filter(host => host !== oldDc);
+  await upgrade(newHost);
+
+  await failOverFrom(oldHost);
+  assert.equal(await findDc(), oldDc);
+
+  // The node that has run longest wins the election.
+  await failOverFrom(oldDc);
+  assert.equal(await findDc(), newHost);
+
+  await failOverFrom(newHost);
+  assert.equal(await findDc(), oldHost);
+  assert.deepEqual(hosts.readFencedHosts(), [oldHost, oldDc, newHost]);
+});
+
 testOnHosts('an upgrade during a live migration lets it complete', 2, async hosts => {
   const { services, upgrade } = await startOldCluster(hosts);
   const hold = `${hosts.sharedFolder}/services/hold-migration`;
@@ -242,7 +270,7 @@ testOnHosts('the installation is refused beside a third node that is too old, an
 });
 
 testWithRemotes(
-  'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
+  'the service of a remote node continues through the upgrades of its holders, handovers between the releases, and the way back',
   { kind: 'ours', members: 2, remotes: 1, release: PREVIOUS },
   async cluster => {
     const { hosts, services } = cluster;
@@ -268,6 +296,13 @@ ${cluster.formatService('db', 'node3')}`);
     for (const holder of ['node2', 'node1', 'node2']) await handOver(holder);
     await upgradeHost(hosts, 'node2', packageFile);
     await handOver('node1');
+
+    const oldPackage = sharePackage(hosts, buildReleasedPackage(PREVIOUS));
+    for (const member of cluster.members) {
+      await upgradeHost(hosts, member, oldPackage);
+      await waitUntilServing(hosts);
+    }
+    await handOver('node2');
     assert.deepEqual(events().fenced, []);
     assert.deepEqual(
       events().operations.filter(operation => / (start|stop) /.test(operation)),
