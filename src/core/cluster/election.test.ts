@@ -12,10 +12,12 @@ class Bench {
   readonly messages: { readonly from: NodeName; readonly effect: election.Effect }[] = [];
   readonly uptimes: ReadonlyMap<NodeName, number>;
   readonly features: ReadonlyMap<NodeName, string>;
+  readonly declining: ReadonlySet<string>;
   readonly silent = new Set<NodeName>();
   now = 0;
 
-  constructor(nodes: readonly { name: string; uptime: number; features?: string }[]) {
+  constructor(nodes: readonly { name: string; uptime: number; features?: string; declines?: boolean }[]) {
+    this.declining = new Set(nodes.filter(({ declines }) => declines).map(({ name }) => name));
     this.uptimes = new Map(nodes.map(({ name, uptime }) => [nodeName(name), uptime]));
     this.features = new Map(nodes.map(({ name, features }) => [nodeName(name), features ?? '3.16.1']));
     for (const name of this.uptimes.keys()) this.states.set(name, election.initial);
@@ -29,6 +31,7 @@ class Bench {
       credentials: {
         featureSet: this.features.get(name) ?? '',
         uptime: milliseconds((this.uptimes.get(name) ?? 0) + this.now),
+        declines: this.declining.has(name),
       },
       peers: new Set(this.states.keys()),
       timeout: seconds(120),
@@ -82,6 +85,22 @@ const cases = [
     nodes: [
       { name: 'a', uptime: 90_000, features: '3.16.1' },
       { name: 'b', uptime: 1000, features: '3.9.0' },
+    ],
+    winner: 'b',
+  },
+  {
+    title: 'a node that declines loses, also with the oldest feature set and the longest uptime',
+    nodes: [
+      { name: 'a', uptime: 90_000, features: '3.9.0', declines: true },
+      { name: 'b', uptime: 1000, features: '3.16.1' },
+    ],
+    winner: 'b',
+  },
+  {
+    title: 'among nodes that decline, the feature set does not count',
+    nodes: [
+      { name: 'a', uptime: 1000, features: '3.16.1', declines: true },
+      { name: 'b', uptime: 90_000, features: '999.0.0', declines: true },
     ],
     winner: 'b',
   },

@@ -1,6 +1,6 @@
 /**
  * Elects one of the peers as DC by Pacemaker's rules: the oldest feature set wins, then the longest uptime, then the
- * first name. Invariants:
+ * first name. A node that declines loses against each other one. Invariants:
  *
  * 1. Candidates are compared by the values in their votes, never by later ones. So all nodes get the same result, and
  *    of two candidates exactly one concedes.
@@ -32,6 +32,7 @@ export type State =
 interface Credentials {
   readonly featureSet: string;
   readonly uptime: Duration;
+  readonly declines?: boolean;
 }
 
 export type Event =
@@ -150,8 +151,13 @@ type Candidate = Credentials & { readonly name: NodeName };
 const UPTIME_RESOLUTION = 1000;
 
 function isBetter(candidate: Candidate, other: Candidate): boolean {
-  const features = compareFeatureSets(candidate.featureSet, other.featureSet);
+  const declines = candidate.declines === true;
+  if (declines !== (other.declines === true)) return !declines;
+
+  // The feature set decides which nodes can join a DC. A node that declines does not become one, and its vote may have any.
+  const features = declines ? 0 : compareFeatureSets(candidate.featureSet, other.featureSet);
   if (features !== 0) return features < 0;
+
   const [left, right] = [
     Math.floor(candidate.uptime / UPTIME_RESOLUTION),
     Math.floor(other.uptime / UPTIME_RESOLUTION),

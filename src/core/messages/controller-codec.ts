@@ -5,6 +5,7 @@ import type { LoadLevel } from '../cluster/load.ts';
 import { nodeId, nodeName, resourceId } from '../model/names.ts';
 import type { ExecutionStatus } from '../model/operation-status.ts';
 import { FEATURE_SET } from '../model/version.ts';
+import { addDeclinesFlag, addDecliningFeatureSet } from '../previous-release/declining-vote.ts';
 import {
   type AttributeValues,
   attribute,
@@ -48,17 +49,22 @@ interface Content {
   readonly payload?: XmlElement;
 }
 
+type Vote = Extract<ControllerMessage, { readonly kind: 'vote' }>;
+
+const encodeVote = ({ round, featureSet, uptime, declines }: Vote): Content => ({
+  attributes: {
+    'election-id': round,
+    version: featureSet,
+    'election-age-sec': Math.floor(uptime / 1000),
+    'election-age-nano-sec': (uptime % 1000) * 1000,
+    declines,
+  },
+});
+
 function encodeContent(message: ControllerMessage): Content {
   switch (message.kind) {
     case 'vote':
-      return {
-        attributes: {
-          'election-id': message.round,
-          version: message.featureSet,
-          'election-age-sec': Math.floor(message.uptime / 1000),
-          'election-age-nano-sec': (message.uptime % 1000) * 1000,
-        },
-      };
+      return encodeVote(addDecliningFeatureSet(message));
     case 'no-vote':
       return { attributes: { 'election-id': message.round, 'election-owner': message.owner } };
     case 'join_offer':
@@ -231,7 +237,8 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
   switch (kind) {
     case 'vote': {
       const uptime = milliseconds(number('election-age-sec') * 1000 + number('election-age-nano-sec') / 1000);
-      return { kind, round: number('election-id'), featureSet: text('version'), uptime };
+      const vote: Vote = { kind, round: number('election-id'), featureSet: text('version'), uptime };
+      return text('declines') === 'true' ? { ...vote, declines: true } : addDeclinesFlag(vote);
     }
     case 'no-vote':
       return { kind, round: number('election-id'), owner: nodeName(text('election-owner')) };

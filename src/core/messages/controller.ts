@@ -74,7 +74,13 @@ export const MAX_RESULT_DELAY = seconds(10);
 
 export const CONTROLLER_MESSAGE = variants('kind', {
   /** A candidate for DC. All nodes compare only the values in these messages, so that they get the same result. */
-  vote: record({ round: COUNT, featureSet: VERSION, uptime: number<Duration>({ minimum: 0 }) }),
+  vote: record({
+    round: COUNT,
+    featureSet: VERSION,
+    uptime: number<Duration>({ minimum: 0 }),
+    /** The sender declines to be the DC after internal errors. */
+    declines: optional(BOOLEAN),
+  }),
   'no-vote': record({ owner: NODE, round: COUNT }),
   /** Requests an offer. To all: the sender has no DC. To the DC: the sender has lost its executor. */
   join_announce: record({}),

@@ -36,3 +36,9 @@ test('a damaged answer to a join is refused, because a node without the answer "
     'body.featureSet is not a version',
   );
 });
+
+test('a vote declines by its field, with any feature set', () => {
+  const vote = '<crm_message crm_task="vote" version="3.16.1" declines="true"/>';
+  const { message } = parsePeerMessage(JSON.stringify(`<message to="controller">${vote}</message>`));
+  assert.equal(message.body.declines, true);
+});

@@ -26,9 +26,6 @@ import { onAllNodes } from './node/served-node.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { log, multicast, send, type Turn, writeCib } from './turn.ts';
 
-/** The oldest feature set wins, so this one loses also against the nodes of earlier releases. */
-const DECLINING_FEATURE_SET = '999.0.0';
-
 /** Announces to all peers that this node has no DC. */
 export function announceNode(turn: Turn): void {
   const { startedAt, options, dc, cib, dcDeadline, view } = turn.state;
@@ -85,22 +82,23 @@ type Vote = Extract<ControllerMessage, { readonly kind: 'vote' }>;
 export function handleVote(turn: Turn, from: NodeName, vote: Vote): void {
   if (from === turn.env.node.name || turn.state.cib === undefined) return;
   if (turn.state.dc !== undefined) clearDc(turn);
-  const { round, featureSet, uptime } = vote;
-  stepElection(turn, { kind: 'vote', from, round, credentials: { featureSet, uptime } });
+  const { round, featureSet, uptime, declines = false } = vote;
+  stepElection(turn, { kind: 'vote', from, round, credentials: { featureSet, uptime, declines } });
 }
 
 /** Passes an event to the election (`core/cluster/election.ts`), and carries out its effects. */
 export function stepElection(turn: Turn, event: election.Event): void {
   const { view, options, local, crashLoop } = turn.state;
 
-  // The longest uptime wins, so a node without an executor loses (invariant 4). So does one that declines (invariant 5).
+  // The longest uptime wins, so a node without an executor loses (invariant 4).
   const startedAt = local.executor === 'ready' ? turn.state.startedAt : undefined;
   const [state, effects] = election.step(turn.state.election, event, {
     now: turn.env.now,
     self: turn.env.node.name,
     credentials: {
-      featureSet: crashLoop === undefined ? FEATURE_SET : DECLINING_FEATURE_SET,
+      featureSet: FEATURE_SET,
       uptime: milliseconds(turn.env.now - (startedAt ?? turn.env.now)),
+      ...(crashLoop !== undefined && { declines: true }),
     },
     peers: view.peers,
     timeout: options.electionTimeout,
