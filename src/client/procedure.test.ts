@@ -26,5 +26,7 @@ test('a service that has not returned is not reported as uninterrupted', () => {
 });
 
 test('a change that was applied is not called refused', () => {
-  assert.doesNotMatch(describeFailedWrite('The change was applied but cannot be saved'), /refused/);
+  const reply = { ok: false, refusal: 'failed', message: 'the disk is full' };
+  assert.equal(describeFailedWrite({ ...reply, isApplied: true }), 'the disk is full');
+  assert.equal(describeFailedWrite(reply), 'the cluster refused the change: the disk is full');
 });

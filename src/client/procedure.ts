@@ -2,7 +2,6 @@
 
 import { listAbsences, type Precision } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
-import { isAppliedWrite } from '../core/messages/applied-write.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { decodeEvents } from '../core/messages/recorder.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
@@ -122,8 +121,10 @@ export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<
   };
 }
 
-export const describeFailedWrite = (message: string, hint = ''): string =>
-  isAppliedWrite(message) ? message : `the cluster refused the change: ${message}${hint}`;
+export const describeFailedWrite = (
+  { message, isApplied }: Extract<ClientReply, { readonly ok: false }>,
+  hint = '',
+): string => (isApplied ? message : `the cluster refused the change: ${message}${hint}`);
 
 export async function performWrite(
   client: ProcedureClient,
@@ -135,7 +136,7 @@ export async function performWrite(
   if (reply.refusal === 'old-data') return { kind: 'outdated' };
   if (reply.refusal === 'not-connected')
     return { kind: 'unknown', lines: [`the cluster has not confirmed the change: ${reply.message}`] };
-  const lines = [describeFailedWrite(reply.message)];
+  const lines = [describeFailedWrite(reply)];
   return { kind: reply.refusal === 'denied' ? 'refused' : 'failed', lines };
 }
 

@@ -24,8 +24,8 @@ type CibRequest = Extract<ClientRequest, { readonly kind: 'cib' }>;
 export type ChangeRefusal = Extract<ClientReply, { readonly ok: false }> & { readonly isAborted?: true };
 export type ChangeReply = Extract<ClientReply, { readonly ok: true }> | ChangeRefusal;
 
-export const describeRefusal = ({ isAborted, message }: ChangeRefusal): string =>
-  isAborted ? message : describeFailedWrite(message);
+export const describeRefusal = (reply: ChangeRefusal): string =>
+  reply.isAborted ? reply.message : describeFailedWrite(reply);
 
 const compare = (from: XmlElement, to: XmlElement): XmlElement =>
   createPatchset(from, to, { withoutVersions: true }) ?? element('diff');

@@ -220,6 +220,8 @@ export type ClientReply =
       readonly ok: false;
       readonly refusal: Refusal;
       readonly message: string;
+      /** The write has changed the CIB, but cannot be saved or confirmed. */
+      readonly isApplied?: true;
       readonly output?: XmlElement;
       /** Errors in an invalid CIB. */
       readonly problems?: readonly Problem[];

@@ -105,8 +105,8 @@ export async function changeConfiguration(
   return reply.ok ? waitIfRequested(session) : session.error(describeRefusal(reply));
 }
 
-function describeRefusal({ refusal, message }: ChangeRefusal): string {
-  const isConflict = refusal === 'old-data' || refusal === 'failed';
+function describeRefusal(reply: ChangeRefusal): string {
+  const isConflict = reply.refusal === 'old-data' || reply.refusal === 'failed';
   const hint = isConflict ? '; another client may have changed the same part of the configuration' : '';
-  return describeFailedWrite(message, hint);
+  return describeFailedWrite(reply, hint);
 }

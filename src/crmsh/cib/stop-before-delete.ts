@@ -8,10 +8,10 @@ import type { ClientRequest } from '../../core/messages/client.ts';
 import { listNewPings } from '../../planning/new-pings.ts';
 import type { Session } from '../session/session.ts';
 
-const describeRefusal = ({ refusal, message }: ChangeRefusal): string =>
+const describeRefusal = (reply: ChangeRefusal): string =>
   describeFailedWrite(
-    message,
-    refusal === 'old-data' ? '; another client was faster, so repeat the command' : '',
+    reply,
+    reply.refusal === 'old-data' ? '; another client was faster, so repeat the command' : '',
   );
 
 /** Sends the write of a change, after the stop of the active resources that it deletes, and the first values of its pings. Prints errors. */

@@ -50,12 +50,17 @@ export const isOfClient = ({ requester }: Pick<Request, 'requester'>): boolean =
 
 type WriteFilter = (write: PendingWrite, call: number) => boolean;
 
-export function refusePendingWrites(turn: Turn, matches: WriteFilter, message: string): void {
+export function refusePendingWrites(
+  turn: Turn,
+  matches: WriteFilter,
+  message: string,
+  flags: { readonly isApplied?: true } = {},
+): void {
   const pending = new Map(turn.state.pending);
   for (const [call, write] of turn.state.pending) {
     if (!matches(write, call)) continue;
     pending.delete(call);
-    sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message });
+    sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message, ...flags });
   }
   updateState(turn, { pending });
 }

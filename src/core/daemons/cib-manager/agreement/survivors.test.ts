@@ -146,7 +146,8 @@ test('if the fencing fails, a change is applied but not confirmed, also when it 
     cluster.step(first, { kind: 'tick' });
     const reply = cluster.replies.get(request);
     assert.ok(reply?.ok === false);
-    assert.match(reply.message, /applied but is not confirmed.*stonith_admin --confirm n2$/);
+    assert.match(reply.message, /^The change was applied but is not confirmed.*stonith_admin --confirm n2$/);
+    assert.equal(reply.isApplied, true);
   }
   assert.ok(hasMatch(first.disk.cib, "//nvpair[@name='delay']"));
   cluster.request(first, 3, setOption('stonith-enabled', 'false'));

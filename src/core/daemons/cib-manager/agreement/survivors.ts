@@ -13,7 +13,6 @@ import { readClusterOptions } from '../../../cib/cluster-options.ts';
 import { FENCING_ORIGIN, findNodeState, isConfirmedManually, isReturning } from '../../../cib/node-state.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
-import { formatAppliedWrite } from '../../../messages/applied-write.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
@@ -129,10 +128,8 @@ export function refuseOverdueWrites(turn: Turn): void {
     log(turn, 'notice', `a change waits for ${nodes.join(', ')}. ${describeWayOut(nodes)}`);
     updateState(turn, { termAwaitedUntil: addDuration(turn.env.now, TERM_PATIENCE) });
   } else if (until <= turn.env.now) {
-    const message = formatAppliedWrite(
-      `is not confirmed: it waits for ${nodes.join(', ')}, whose CIB can replace this one. ${describeWayOut(nodes)}`,
-    );
-    refusePendingWrites(turn, isWaiting, message);
+    const message = `The change was applied but is not confirmed: it waits for ${nodes.join(', ')}, whose CIB can replace this one. ${describeWayOut(nodes)}`;
+    refusePendingWrites(turn, isWaiting, message, { isApplied: true });
     updateState(turn, { termAwaitedUntil: undefined });
   }
 }

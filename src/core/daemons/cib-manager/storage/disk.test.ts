@@ -62,7 +62,8 @@ test('if most disks are full, clients cannot change the configuration, and the c
   fillDisks(cluster, [second, third]);
   const unsaved = cluster.replies.get(100);
   assert.ok(unsaved?.ok === false);
-  assert.match(unsaved.message, /applied but cannot be saved.*n2: disk full; n3: disk full/);
+  assert.match(unsaved.message, /^The change was applied but cannot be saved.*n2: disk full; n3: disk full/);
+  assert.equal(unsaved.isApplied, true);
   cluster.request(first, 1, addNode('x'));
   cluster.request(first, 2, addStatus('y'));
   cluster.step(first, { kind: 'cib-write', from: 'controller', request: 3, body: addNode('z') });

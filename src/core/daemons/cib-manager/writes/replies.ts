@@ -12,7 +12,6 @@
 import { assert } from '../../../base/assert.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { updateState } from '../../../base/turn.ts';
-import { formatAppliedWrite } from '../../../messages/applied-write.ts';
 import { describeUnsavableWrites, isSafe, scheduleProgressRequest } from '../agreement/progress.ts';
 import { findTermRequest, isStatusContested, listBlockingNodes } from '../agreement/survivors.ts';
 import type { Agreed, Target, View } from '../state.ts';
@@ -67,8 +66,8 @@ function sendReplies(turn: Turn, agreed: Agreed): void {
       });
     } else if (target.needsDisk && diskProblems !== undefined) {
       // Too few disks work, so the reports would never be enough.
-      const message = formatAppliedWrite(`cannot be saved: it is lost if all nodes stop (${diskProblems})`);
-      sendReply(turn, requester, { ok: false, refusal: 'failed', message });
+      const message = `The change was applied but cannot be saved: it is lost if all nodes stop (${diskProblems})`;
+      sendReply(turn, requester, { ok: false, refusal: 'failed', message, isApplied: true });
     } else continue;
 
     remaining.delete(call);
