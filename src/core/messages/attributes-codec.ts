@@ -1,6 +1,7 @@
 /** Encodes messages of the attribute managers as XML, with Pacemaker's names where they exist. */
 import { type Duration, milliseconds } from '../base/time.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
+import { omitAmount } from '../previous-release/signed-amount.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../xml/element.ts';
 import type {
   AttributeFailure,
@@ -15,7 +16,7 @@ const OPERATIONS = ['update', 'update-both', 'update-delay', 'delete'] as const;
 export function encodeAttributeMessage(message: AttributeMessage): XmlElement {
   switch (message.kind) {
     case 'update':
-      return encodeUpdate(message);
+      return encodeUpdate(omitAmount(message));
     case 'failure':
       return encodeFailure(message);
     case 'purge':
@@ -45,6 +46,7 @@ function encodeUpdate(update: AttributeUpdate): XmlElement {
     ...('name' in names ? { attr_name: names.name } : { attr_regex: names.pattern }),
     attr_host: update.node,
     attr_value: update.value,
+    amount: update.amount,
     attr_dampening: formatDampening(update.dampening),
     attr_set: update.set,
     attr_set_type: formatSetType(update.utilization),
@@ -122,6 +124,7 @@ function decodeUpdate(
   const update = {
     node: readHost(from),
     value: attribute(from, 'attr_value'),
+    amount: readNumber(from, 'amount'),
     dampening: parseDampening(from),
     set: attribute(from, 'attr_set'),
     private: attribute(from, 'attr_is_private') === '1' ? true : undefined,

@@ -29,6 +29,8 @@ const UPDATE = record({
   node: optional(NODE),
   /** As requested: `value++` is evaluated when the update is applied, so that no count is lost. */
   value: optional(TEXT),
+  /** The amount of `value+=-2`. It is added when the update is applied, and then `value` does not count. */
+  amount: optional(number()),
   dampening: optional(DURATION),
   set: optional(TEXT),
   private: optional(BOOLEAN),

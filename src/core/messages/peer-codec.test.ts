@@ -42,3 +42,10 @@ test('a vote declines by its field, with any feature set', () => {
   const { message } = parsePeerMessage(JSON.stringify(`<message to="controller">${vote}</message>`));
   assert.equal(message.body.declines, true);
 });
+
+test('an attribute update can have an amount, which must be a number', () => {
+  const format = (amount: string) =>
+    `<message to="attributes"><attrd task="update" attr_name="x" amount="${amount}"/></message>`;
+  assert.equal(parsePeerMessage(JSON.stringify(format('-2'))).message.body.amount, -2);
+  assert.match(findProblem(format('two')), /^body.amount /);
+});

@@ -183,3 +183,20 @@ test('a negative amount is added to the present value', () => {
   for (const value of ['5', 'value+=-2']) request(bench, { operation: 'update', name: 'x', value });
   assert.equal(bench.read('x', 'a'), '3');
 });
+
+test('two decrements that are sent before either arrives both count', () => {
+  const bench = new LoneAttributes().join('a');
+  request(bench, { operation: 'update', name: 'x', value: '5' });
+
+  const body = { operation: 'update', name: 'x', value: 'value+=-2' };
+  for (const client of [1, 2])
+    bench.feed({ kind: 'client-request', client, request: 2, identity: { user: 'root', groups: [] }, body });
+  const updates = bench.take('multicast').map(({ message }) => message.body);
+  assert.deepEqual(
+    updates.map(({ value }) => value),
+    ['3', '3'],
+  );
+
+  for (const update of updates) bench.receive(update);
+  assert.equal(bench.read('x', 'a'), '1');
+});

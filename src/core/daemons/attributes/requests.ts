@@ -14,7 +14,7 @@ import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
 import { describeAttributeChanges, findNodeIds } from './cib-writes.ts';
 import { multicast, type Turn } from './state.ts';
-import { evaluateSignedAmount, findLengthProblem, listNodes, type Table } from './table.ts';
+import { addAmount, findLengthProblem, listNodes, parseSignedAmount, type Table } from './table.ts';
 
 /** Time for an update to come back through the cluster. */
 const CLIENT_TIMEOUT = seconds(30);
@@ -133,11 +133,12 @@ export function createMessage(
 
   const { operation, name, pattern, dampening, set, node = env.node.name } = body;
 
-  // An amount with a sign, such as `value+=-2`, is added here: peers of earlier releases would take that text for the new value.
+  // The codec omits `amount` while a peer may ignore it, so `value` has the sum by the table of this node.
   // A request with a pattern, or for all nodes, has no single present value, so its amount is added to 0.
   const presentValue =
     name === undefined || node === 'all' ? undefined : state.table.get(name)?.values.get(node);
-  const value = evaluateSignedAmount(body.value, presentValue) ?? body.value;
+  const amount = parseSignedAmount(body.value);
+  const value = amount === undefined ? body.value : addAmount(presentValue, amount);
 
   // A message without a node changes the values of all nodes.
   return {
@@ -146,6 +147,7 @@ export function createMessage(
     names: name === undefined ? { pattern: pattern ?? '' } : { name },
     ...(node === 'all' ? {} : { node }),
     ...(value === undefined ? {} : { value }),
+    ...(amount === undefined ? {} : { amount }),
     ...(dampening === undefined ? {} : { dampening }),
     ...(set === undefined ? {} : { set }),
     ...(body.private === undefined ? {} : { private: body.private }),

@@ -33,6 +33,19 @@ test('value++ and value+=N count up to INFINITY; other texts replace the value',
   assert.equal(valueAfter('4', 'value--'), 'value--');
 });
 
+test('an amount is added within the limits of a score, whatever the value of the update is', () => {
+  const add = (before: string, amount: number) =>
+    update(update(EMPTY, { value: before }).table, { value: '7', amount }).changes[0].value;
+  assert.equal(add('4', -6), '-2');
+  assert.equal(add('INFINITY', -2), '999998');
+  assert.equal(add('-999999', -2), '-1000000');
+  assert.equal(add('4', 1_000_000), '1000000');
+});
+
+test('a text with a sign is stored as it is: a client can have written it into the CIB', () => {
+  assert.equal(valueAfter('4', 'value+=-2'), 'value+=-2');
+});
+
 test('an update without a node changes the nodes that have a value', () => {
   let { table } = update(EMPTY, { value: '1' });
   table = update(table, { value: '1', node: b }).table;

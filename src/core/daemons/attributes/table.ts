@@ -14,7 +14,7 @@ import type {
   AttributeUpdate,
 } from '../../messages/attributes.ts';
 import type { NodeName } from '../../model/names.ts';
-import { INFINITY, parseScore, score } from '../../model/score.ts';
+import { parseScore, score } from '../../model/score.ts';
 
 export interface Attribute {
   readonly set?: string;
@@ -127,14 +127,23 @@ function withDampening(attribute: Attribute, { operation, dampening }: Attribute
 
 function computeChange(
   { values }: Attribute,
-  { operation, value }: AttributeUpdate,
+  update: AttributeUpdate,
   { name, node }: { readonly name: string; readonly node: NodeName },
 ): readonly Change[] {
-  if (operation === 'update-delay') return [];
+  if (update.operation === 'update-delay') return [];
   const before = values.get(node);
-  const after = operation === 'delete' || value === undefined ? undefined : evaluateValue(value, before);
+  const after = computeValue(update, before);
   if (after === before) return [];
   return [after === undefined ? { name, node } : { name, node, value: after }];
+}
+
+function computeValue(
+  { operation, value, amount }: AttributeUpdate,
+  before: string | undefined,
+): string | undefined {
+  if (operation === 'delete') return undefined;
+  if (amount !== undefined) return addAmount(before, amount);
+  return value === undefined ? undefined : evaluateValue(value, before);
 }
 
 function withValue(attribute: Attribute, { node, value }: Change): Attribute {
@@ -150,23 +159,18 @@ const COUNT = /^(?:value)?(?:(\+\+)|\+=(\d+))$/;
 function evaluateValue(value: string, before: string | undefined): string {
   const [, increment, amount] = COUNT.exec(value) ?? [];
   if (increment === undefined && amount === undefined) return value;
-  const present = parseScore(before ?? '0') ?? 0;
-  return String(Math.min(score(present + Number(amount ?? 1)), INFINITY));
+  return addAmount(before, Number(amount ?? 1));
 }
 
-/**
- * The result of `value+=-2` or `value+=INFINITY`; undefined for other texts. The node of the client computes it, because
- * peers of earlier releases would take such a text for the new value.
- */
-export function evaluateSignedAmount(
-  value: string | undefined,
-  before: string | undefined,
-): string | undefined {
+/** The amount of `value+=-2` or `value+=INFINITY`; undefined for other texts. */
+export function parseSignedAmount(value: string | undefined): number | undefined {
   const [, amount] = /^value\+=([+-]\d+|[+-]?INFINITY)$/.exec(value ?? '') ?? [];
-  if (amount === undefined) return undefined;
-  const sum = (parseScore(before ?? '0') ?? 0) + (parseScore(amount) ?? 0);
-  return String(Math.max(-INFINITY, Math.min(sum, INFINITY)));
+  return amount === undefined ? undefined : parseScore(amount);
 }
+
+/** A plain sum within the limits of a score, as in Pacemaker: INFINITY less 2 is 999998. */
+export const addAmount = (before: string | undefined, amount: number): string =>
+  String(score((parseScore(before ?? '0') ?? 0) + amount));
 
 /** Older failures are not reported again: a node's history has only the last failure of an operation. */
 const MAX_FAILURES = 10;
