@@ -16,6 +16,7 @@ import {
   variants,
 } from '../base/shape.ts';
 import type { Instant } from '../base/time.ts';
+import { convertOldEvent } from './old-forms.ts';
 
 const open = <Fields extends Readonly<Record<string, Shape<unknown>>>>(fields: Fields) =>
   record(fields, { isOpen: true });
@@ -196,7 +197,7 @@ const FACT = variants('kind', {
   }),
   /** See `weaknesses.ts`. */
   weakness: open({
-    weakness: optional(TEXT),
+    weakness: TEXT,
     text: TEXT,
     subjects: NAMES,
     advice: optional(TEXT),
@@ -264,7 +265,7 @@ export const formatEventLines = (events: readonly ClusterEvent[]): string =>
 export const parseEventLines = (text: string): readonly ClusterEvent[] =>
   text.split('\n').flatMap(line => {
     try {
-      const value: unknown = JSON.parse(line);
+      const value = convertOldEvent(JSON.parse(line));
       return CLUSTER_EVENT.check(value) === undefined ? [value as ClusterEvent] : [];
     } catch {
       return [];

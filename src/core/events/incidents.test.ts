@@ -175,18 +175,21 @@ test('a shutdown during the work for a join is a cause, too', () => {
 
 test('a restart after a join is a trouble only for a second copy', () => {
   const web = { kind: 'result', resource: 'web', node: 'n2' };
-  const restartFor = reason =>
+  const restartFor = (reason, isSecondCopy) =>
     listRecordedIncidents(
       createEvents([
         JOIN,
         { ...web, operation: 'probe', outcome: 'active', isAvailable: true },
-        { kind: 'decision', decisions: [{ action: 'restart', subjects: ['web'], reasons: [reason] }] },
+        {
+          kind: 'decision',
+          decisions: [{ action: 'restart', subjects: ['web'], isSecondCopy, reasons: [reason] }],
+        },
         { ...web, operation: 'stop', outcome: 'ok', awaySince: 3000 },
       ]),
     )[0];
   const twice = 'web is active on several nodes: n1, n2';
-  assert.equal(listTroubles(restartFor(twice)).length, 1);
-  assert.equal(describeCause(restartFor(twice)), twice);
+  assert.equal(listTroubles(restartFor(twice, true)).length, 1);
+  assert.equal(describeCause(restartFor(twice, true)), twice);
   assert.deepEqual(listTroubles(restartFor('its parameters have changed')), []);
 });
 

@@ -36,9 +36,9 @@ export function describeSecondCopy(events: readonly ClusterEvent[]): string | un
   return decisions.find(isAboutSecondCopy)?.reasons[0];
 }
 
-/** The stored events of 0.7.0 and earlier have no flag, but always these words. */
+/** A withdrawn decision has no reasons, and neither have the last ones of a large transition. */
 const isAboutSecondCopy = ({ isSecondCopy, reasons: [reason = ''] }: Decision): boolean =>
-  (isSecondCopy && reason !== '') || reason.includes(' is active on several nodes: ');
+  isSecondCopy === true && reason !== '';
 
 const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbsence[] =>
   absences.filter(({ isMigration, hasUnknownBegin }) => !isMigration && !hasUnknownBegin);

@@ -19,13 +19,6 @@ export const QUORUM_WAIT = 'quorum';
 /** The id for a primitive whose `check-url` fails. */
 export const identifyNotServing = (primitive: string): string => `serving ${primitive}`;
 
-/** An event of 0.4.0 has no id. Its subjects show the kind, and the sentence of a procedure has the command in quotes. */
-export function identifyWeakness({ weakness, text, subjects }: EventOfKind<'weakness'>): string {
-  if (weakness !== undefined) return weakness;
-  if (subjects.length === 0) return `procedure ${/^"(.*)"/.exec(text)?.[1] ?? text}`;
-  return [subjects.length === 1 ? 'vote' : 'replica', ...subjects].join(' ');
-}
-
 /** The facts of the record that the health needs. */
 export interface AssessmentRequest {
   /** The weaknesses that have begun and not ended. */
@@ -72,7 +65,7 @@ export function listWeaknessPeriods(events: readonly ClusterEvent[]): readonly R
   const last = new Map<string, WeaknessPeriod>();
   for (const event of events) {
     if (event.kind !== 'weakness') continue;
-    const id = identifyWeakness(event);
+    const id = event.weakness;
     const period = last.get(id);
     if (period !== undefined && event.isOver) {
       period.end = event;

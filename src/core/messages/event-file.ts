@@ -1,6 +1,7 @@
 /** The file with the record of events: a line for each, with the version of the format. */
 import { CLUSTER_EVENT, type ClusterEvent } from '../events/event.ts';
-import { decodeVersionedShape, encodeVersioned } from './versioned.ts';
+import { convertOldEvent } from '../events/old-forms.ts';
+import { checkShape, decodeVersioned, encodeVersioned } from './versioned.ts';
 
 interface EventFile {
   readonly events: readonly ClusterEvent[];
@@ -18,7 +19,8 @@ export function parseEventFile(text: string): EventFile {
   const damagedLines: number[] = [];
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
-    const decoded = decodeVersionedShape('events', line.trim(), CLUSTER_EVENT);
+    const stored = decodeVersioned('events', line.trim());
+    const decoded = stored.ok ? checkShape(convertOldEvent(stored.value), CLUSTER_EVENT) : stored;
     if (decoded.ok) events.push(decoded.value);
     else if (decoded.reason === 'version') return { events: [], damagedLines: [], refusal: decoded.message };
     else damagedLines.push(i + 1);

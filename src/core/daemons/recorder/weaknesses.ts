@@ -9,7 +9,7 @@ import { addDuration, earliest, type Instant, instant, milliseconds } from '../.
 import { updateState } from '../../base/turn.ts';
 import { followLosses } from '../../events/node-losses.ts';
 import { listLastFencings, listUnpoweredNodes } from '../../events/trouble.ts';
-import { type Assessment, identifyWeakness, listOpenBegins } from '../../events/weaknesses.ts';
+import { type Assessment, listOpenBegins } from '../../events/weaknesses.ts';
 import { hostNow, toDeadline } from '../host-clock.ts';
 import { remindOfStates } from './reminders.ts';
 import {
@@ -42,7 +42,7 @@ const NEW_WATCH: WeaknessWatch = {
 
 const listOpenWeaknesses = (turn: Turn) =>
   listOpenBegins(listKnownEvents(turn)).map(begin => ({
-    id: identifyWeakness(begin),
+    id: begin.weakness,
     text: begin.text,
     subjects: begin.subjects,
   }));

@@ -75,6 +75,9 @@ const removeInstanceNumbers = ({ status }: Cluster, text: string): string =>
     status.resourceById.get(id)?.flags.unique === false ? name : id,
   );
 
+const formatCause = (cluster: Cluster, reason: Reason): string =>
+  removeInstanceNumbers(cluster, formatReason(reason));
+
 function mergeDecisions(decisions: readonly Decision[]): readonly Decision[] {
   const groups = Map.groupBy(decisions, ({ action, subjects, from, to, isBlocked, reasons }) =>
     [action, from, to, isBlocked, action === 'fence' && subjects, ...reasons].join('\n'),
@@ -132,18 +135,22 @@ function describeChange(cluster: Cluster, change: Change, isExplained: boolean):
   const places = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
   const common = { subjects: [getName(resource)], ...(blocked && { isBlocked: true }) };
   const explain = (list: () => readonly string[]) => (isExplained ? list() : []);
-  const reasons = explain(() =>
-    action === 'promote' && !blocked
-      ? explainPromotion(resource)
-      : listCauses(cluster, explainChange(resource, change)),
-  );
+  const isPromotion = action === 'promote' && !blocked;
+  const causes = isExplained && !isPromotion ? explainChange(resource, change) : [];
+  const reasons = explain(() => (isPromotion ? explainPromotion(resource) : listCauses(cluster, causes)));
+  // With `stop_only` and `stop_unexpected`, only the reasons show the second copy.
+  const isSecondCopy =
+    endsSecondCopy(resource, change) ||
+    flattenReasons(causes).some(
+      cause => cause.kind === 'multiply-active' && formatCause(cluster, cause) === reasons[0],
+    );
   const isPlainStart = action === 'start' && !blocked && isExplained && reasons.length === 0;
   const decision = {
     action,
     ...common,
     ...places,
     ...(listCutOffNodes(cluster).includes(from ?? '') && { isCutOff: true }),
-    ...(endsSecondCopy(resource, change) && { isSecondCopy: true }),
+    ...(isSecondCopy && { isSecondCopy }),
     reasons: isPlainStart ? ['configured to run, and not running'] : reasons,
   };
   if (toRole !== 'Promoted' || to === undefined || blocked || /^(?:promote|reload|migrate)$/.test(action))
@@ -255,9 +262,7 @@ function listCauses(cluster: Cluster, reasons: readonly Reason[]): readonly stri
       return collect({ ...reason, errorLine: undefined });
     const causes =
       summarize(reason)?.map(text => ({ ...reason, text })) ?? reason.because?.flatMap(collect) ?? [];
-    return causes.length > 0
-      ? causes
-      : [{ ...reason, text: removeInstanceNumbers(cluster, formatReason(reason)) }];
+    return causes.length > 0 ? causes : [{ ...reason, text: formatCause(cluster, reason) }];
   };
   return abridgeCauses(reasons.flatMap(collect), MAX_REASONS);
 }
