@@ -232,7 +232,7 @@ function writeCommandScripts(): void {
 
 writeCommandScripts();
 // `bin/launch` passes the options of V8 only to this version.
-if (process.versions.node.startsWith('24.')) {
+if (process.versions.node.startsWith('26.')) {
   saveCompiledCode();
   compileRecoveryCode();
 }
