@@ -1,6 +1,10 @@
 /**
  * The start of psql costs more than all other work of a monitor. So the usual case, a local login without a password and statements
- * that succeed, uses the server's protocol directly: see "Frontend/Backend Protocol" in PostgreSQL's manual. psql handles every other case.
+ * that succeed, uses the server's protocol directly: see "Frontend/Backend Protocol" in PostgreSQL's manual. psql handles every other case:
+ * a password in .pgpass, a server without a local socket, and the text of an error.
+ *
+ * The package `pg` 8.23 is asynchronous, unlike the callers. It needs 53 instead of 37 ms of processor time from the start of Node.js
+ * to the first facts, 1.2 instead of 1.0 ms for each later reading, and 6 MB more in the resident.
  */
 import { once } from 'node:events';
 import { readSync, writeSync } from 'node:fs';
