@@ -1,4 +1,7 @@
-/** Compression with the system's libbz2. All functions throw if it is not installed. */
+/**
+ * Compression with the system's libbz2, for Pacemaker's IPC messages and for the scheduler inputs, which `pacemakerd` saves without a
+ * fork. All functions throw if it is not installed. input-file.ts reads files with the program bzip2: they have no known length.
+ */
 import { promisify } from 'node:util';
 import koffi from 'koffi';
 
