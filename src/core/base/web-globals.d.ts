@@ -17,6 +17,3 @@ declare class URL {
   constructor(url: string);
   readonly hostname: string;
 }
-
-/** Encodes a text that has one character for each byte in Base64. */
-declare function btoa(bytes: string): string;

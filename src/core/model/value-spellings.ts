@@ -40,14 +40,15 @@ function listUrlSpellings(value: string): readonly string[] {
  */
 function listBase64Spellings(value: string): readonly string[] {
   if (value.length < MIN_DISTINCT_LENGTH) return [];
-  const bytes = Array.from(encodeUtf8(value), byte => String.fromCharCode(byte)).join('');
-  const alone = btoa(bytes).replace(/=+$/, '');
+  const bytes = encodeUtf8(value);
+  const alone = bytes.toBase64({ omitPadding: true });
 
   // A digit has six bits. The cuts remove each digit that has a bit of a neighbor.
   const embedded = [0, 1, 2].map(offset => {
     const firstDigit = Math.ceil((offset * 8) / 6);
     const end = Math.floor(((offset + bytes.length) * 8) / 6);
-    return btoa(' '.repeat(offset) + bytes).slice(firstDigit, end);
+    const shifted = encodeUtf8(' '.repeat(offset) + value);
+    return shifted.toBase64().slice(firstDigit, end);
   });
   return [alone, ...embedded];
 }
