@@ -18,9 +18,10 @@ import {
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { SCORES } from '../core/postgresql/attributes.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import { ACTIONS } from './actions.ts';
 import { hasUsableData, readMark } from './data-folder.ts';
-import { ProgramTimeout, waitUntil } from './programs.ts';
+import { ProgramTimeout } from './programs.ts';
 import { RunFolder } from './run-state.ts';
 import { findPostmaster, listServerProcesses, stopServer } from './server.ts';
 

@@ -12,6 +12,7 @@ import {
 } from '../core/postgresql/decision.ts';
 import { formatRecord } from '../core/postgresql/record.ts';
 import { readProcess } from '../system/process-table.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { reportClusterSettings } from './cluster-file.ts';
@@ -26,7 +27,6 @@ import { findNewestKept } from './kept-folders.ts';
 import { attempt, log, logDecision } from './log.ts';
 import { claimTimeline } from './outside-run.ts';
 import { findOwnAddress } from './own-address.ts';
-import { waitUntil } from './programs.ts';
 import { endRecovery } from './promotion.ts';
 import { dropCopySlots, query, readRows, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark } from './reports.ts';

@@ -1,7 +1,6 @@
 /** Runs the programs of PostgreSQL under the database's account. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { quoteForShell } from '../system/ssh/host-command.ts';
 import { isRoot, runAsRoot } from './account.ts';
 import { readServerEnvironment } from './environment.ts';
@@ -78,13 +77,3 @@ export function spawnAsServer(
 /** The administrator's value, without the settings of the agent. */
 export const readConfigured = (instance: Instance, name: string): string =>
   runProgram(instance, ['postgres', '-C', name, '-D', instance.configuration]).trim();
-
-/** Returns whether the condition has become true in time. */
-export async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  const end = performance.now() + timeoutMs;
-  for (let pause = 20; !condition(); pause = Math.min(1.5 * pause, 250)) {
-    if (performance.now() > end) return false;
-    await wait(pause);
-  }
-  return true;
-}

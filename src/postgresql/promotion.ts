@@ -1,11 +1,12 @@
 import { NEXT_STAMP_PREFIX } from '../core/postgresql/position.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import type { Context } from './context.ts';
 import { readControl } from './data-folder.ts';
 import { borrowTimelines, endBorrowing } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
 import { attempt, log } from './log.ts';
 import { addAccepted, createStamp } from './manual-work.ts';
-import { runProgram, waitUntil } from './programs.ts';
+import { runProgram } from './programs.ts';
 import { query, readRows, readServerFacts } from './queries.ts';
 import { findPostmaster } from './server.ts';
 import { takeOverArchive } from './wal-consumers.ts';

@@ -18,13 +18,14 @@ import {
   readProcessFile,
   sendSignal,
 } from '../system/process-table.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import { runAsRoot } from './account.ts';
 import type { Context } from './context.ts';
 import { type Control, readControl } from './data-folder.ts';
 import { readText, writeDurably } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { log } from './log.ts';
-import { getLastLines, runProgram, spawnAsServer, waitUntil } from './programs.ts';
+import { getLastLines, runProgram, spawnAsServer } from './programs.ts';
 import { TARGET_SETTINGS } from './recovery-targets.ts';
 import { deleteAutoSettings, isAgentSettingsFile, REPLICATION_ROLE, writeSettings } from './settings.ts';
 

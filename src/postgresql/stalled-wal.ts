@@ -8,11 +8,12 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import type { Report } from '../core/postgresql/decision.ts';
 import { readProcess } from '../system/process-table.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import { runAsRoot } from './account.ts';
 import { isRunning } from './background.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
-import { spawnProgram, waitUntil } from './programs.ts';
+import { spawnProgram } from './programs.ts';
 import type { ServerFacts } from './queries.ts';
 import { HANG_SECONDS } from './silence.ts';
 

@@ -6,9 +6,10 @@ import { test } from 'node:test';
 import { OCF } from '../../src/core/model/operation-status.ts';
 import { awaitAs } from '../../src/postgresql/account.ts';
 import { writeSideFile } from '../../src/postgresql/data-folder.ts';
-import { ProgramTimeout, runProgram, spawnProgram, waitUntil } from '../../src/postgresql/programs.ts';
+import { ProgramTimeout, runProgram, spawnProgram } from '../../src/postgresql/programs.ts';
 import { PSQL } from '../../src/postgresql/queries.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
+import { waitUntil } from '../../src/system/wait-until.ts';
 import {
   awaitRows,
   createSite,

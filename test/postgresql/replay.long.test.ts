@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { waitUntil } from '../../src/postgresql/programs.ts';
 import { findPostmaster } from '../../src/postgresql/server.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
+import { waitUntil } from '../../src/system/wait-until.ts';
 import { addArchive, awaitArchived, fillSegment, locateArchive, restoreBackup } from './archive.ts';
 import { createSite, type Host, type Hosts, insert, REQUIRES_POSTGRESQL, readRows } from './site.ts';
 

@@ -8,9 +8,9 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { runAgent } from '../../src/postgresql/agent.ts';
-import { waitUntil } from '../../src/postgresql/programs.ts';
 import { endResident, listResidentProcesses, startResident } from '../../src/postgresql/resident.ts';
 import { readProcess, sendSignal } from '../../src/system/process-table.ts';
+import { waitUntil } from '../../src/system/wait-until.ts';
 
 const OWN_PROCESS = 99;
 /** The status of scripted-resident.ts for a notification. */
