@@ -42,6 +42,7 @@ export const toAcceptedNote = (finding: Finding, reason: string): Finding => ({
   noAlert: 'requested',
   details: `Accepted: ${reason.replace(/\.$/, '')}.`,
   command: '',
+  correction: undefined,
 });
 
 export const isAccepted = ({ cause }: Finding): boolean => cause === ACCEPTED;

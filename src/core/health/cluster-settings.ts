@@ -6,6 +6,7 @@ import { parseRole } from '../model/role.ts';
 import { getActiveNodes } from '../report/status/resource-properties.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
+import { offerStep, offerUpdate } from './corrections.ts';
 import type { Finding } from './problems.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
 
@@ -47,6 +48,8 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
     const resource = attribute(location, 'rsc') ?? '';
     const verb = classifyId(attribute(location, 'id') ?? '');
     if (verb !== 'ban' && verb !== 'prefer') return [];
+
+    const { command, correction } = offerStep({ verb: 'clear', subject: resource });
     return [
       {
         kind: 'move-constraint',
@@ -54,7 +57,9 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
         subject: resource,
         text: describeMove(status, location, verb),
         details: 'The constraint remains from a command that moved the resource.',
-        command: `crm resource clear ${resource}`,
+        command,
+        // A constraint with a pattern or a set names no resource for a step.
+        correction: resource === '' ? undefined : correction,
       },
     ];
   });
@@ -65,7 +70,7 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
       severity: 'attention',
       text: 'The cluster is in maintenance mode',
       details: 'Failed services are not recovered.',
-      command: 'crm configure property maintenance-mode=false',
+      ...offerUpdate('property maintenance-mode=false'),
     },
     ...moves,
   ];

@@ -11,6 +11,7 @@ import { formatSecretRepair } from '../report/explanation/edit-text.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import { formatIsoTime, formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
 import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts';
+import { offerStep } from './corrections.ts';
 import type { FinderContext, Finding, Problem } from './problems.ts';
 import { isBarring } from './retries.ts';
 
@@ -47,7 +48,7 @@ function describeFailure(
     text: `${resource} failed on ${node.name}`,
     details: `The ${record.operation}${interval} ${formatOutcome(record)}.${advice}`,
     alertDetails: `That failure counts there until a cleanup. Repair its cause.${advice}`,
-    command: `crm resource cleanup ${resource} ${node.name}`,
+    ...offerStep({ verb: 'cleanup', subject: resource, node: node.name }),
     since: formatIsoTime(getChangeTime(record)),
   };
 }

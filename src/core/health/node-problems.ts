@@ -10,6 +10,7 @@ import { adviseOnQuorumWait } from '../report/explanation/quorum-text.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
+import { offerStep } from './corrections.ts';
 import { describeFencing, findFailedAttempt } from './fencing-attempts.ts';
 import type { FinderContext, Finding } from './problems.ts';
 import { isBeforeJoin } from './service-states.ts';
@@ -103,7 +104,7 @@ function judgeNode(status: ClusterStatus, node: NodeStatus, { fencing }: FinderC
       severity: 'failed',
       text,
       details: details.trim(),
-      command: hasFailed ? `crm node fence ${name}` : '',
+      ...(hasFailed && offerStep({ verb: 'fence', subject: name })),
     };
   }
   // Corosync needs seconds to notice that the host is off.

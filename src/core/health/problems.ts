@@ -8,11 +8,12 @@ import type { Weakness } from '../events/weaknesses.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { applyAcceptance } from './acceptance.ts';
+import type { Correction } from './corrections.ts';
 import type { ProblemRow, Silence } from './problem-row.ts';
 import { PROBLEM_TABLE, type ProblemKind } from './problem-table.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 
-/** Something that an administrator should look at. `text` and `details` are for people: no decision reads them. */
+/** Something that an administrator should look at. `text`, `details` and `command` are for people: no decision reads them. */
 export interface Problem {
   readonly kind: ProblemKind;
   /** `failed`: a service or the protection of data is missing. `note`: a setting that can be forgotten. */
@@ -34,6 +35,8 @@ export interface Problem {
   readonly details: string;
   /** The one command that ends it once its cause is gone, or empty. A step that needs a verification by a person is in `details`. */
   readonly command: string;
+  /** `command` as data, if it is a step or an update of the configuration. */
+  readonly correction?: Correction | undefined;
   /** When it began (ISO 8601), if that is known. */
   readonly since: string | null;
   /** The failure behind `failed-operation` or `lost-redundancy`: its node, and whether the resource may no longer run there. */

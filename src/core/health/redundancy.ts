@@ -9,6 +9,7 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { describeLostCarrier } from './carriers.ts';
+import { offerStep } from './corrections.ts';
 import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
 import type { FinderContext, Finding } from './problems.ts';
@@ -82,7 +83,7 @@ function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, n
   const isReplica = hasPart(clone, ({ role, activeOn }) => role === 'Promoted' && activeOn.some(isServing));
   return {
     ...describeLoss([clone], { node, subject: clone.id, cause }),
-    command: isBarring ? `crm resource cleanup ${clone.id} ${node.name}` : '',
+    ...(isBarring && offerStep({ verb: 'cleanup', subject: clone.id, node: node.name })),
     failure: { node: node.name, isBarring },
     noWarning: isReplica && isBarring ? undefined : 'incident',
     noAlert: isReplica && isServing(node) ? undefined : 'incident',

@@ -21,6 +21,7 @@ import {
 import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
+import { offerStep, offerUpdate } from './corrections.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
 import type { Finding } from './problems.ts';
 
@@ -39,7 +40,7 @@ export function findRetries(status: ClusterStatus): readonly Finding[] {
       text: `${id} ${formatOutlook(retry, { now, zoneOffset: status.timeZone(now) })}`,
       details: `${formatCause(status, retry)} ${formatAdvice(status, retry)}`.trim(),
       alertDetails: formatAdvice(status, retry),
-      command: verb ? `crm resource ${verb} ${id}` : '',
+      ...(verb && offerStep({ verb, subject: id })),
       since: formatIsoTime(instant(retry.since)),
       retry: { attempts, next, hold },
     };
@@ -56,7 +57,7 @@ export const findFencedFailures = ({ cib, nodeByName }: ClusterStatus): readonly
       subject: failure.resource,
       text: formatFencedFailure(failure),
       details: 'That failure still counts there.',
-      command: `crm resource cleanup ${failure.resource} ${failure.node}`,
+      ...offerStep({ verb: 'cleanup', subject: failure.resource, node: failure.node }),
       since: formatIsoTime(instant(failure.time)),
     }));
 
@@ -89,14 +90,14 @@ export function recommendHealing(status: ClusterStatus): readonly Finding[] {
       : [];
   });
   if (ids.length === 0 || !status.hasOwnStatus) return [];
-  const command = 'crm configure rsc_defaults self-heal=true';
+  const offer = offerUpdate('rsc_defaults self-heal=true');
   return [
     {
       kind: 'healing-disabled',
       severity: 'note',
       text: `The failures of ${formatList([...new Set(ids)])} stay until a cleanup`,
-      details: `After "${command}", the cluster tries addresses, web servers and proxies again by itself. A resource that may hold data needs "${formatSettingCommand('ID')}".`,
-      command,
+      details: `After "${offer.command}", the cluster tries addresses, web servers and proxies again by itself. A resource that may hold data needs "${formatSettingCommand('ID')}".`,
+      ...offer,
     },
   ];
 }

@@ -6,6 +6,7 @@
 import { formatList } from '../base/text.ts';
 import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts';
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
+import { offerStep } from './corrections.ts';
 import type { Finding } from './problems.ts';
 
 /** A transient node attribute with the transition keys of these failures. A later failure has another key. */
@@ -28,7 +29,7 @@ export const findRollFailures = (status: ClusterStatus): readonly Finding[] =>
       ),
     ];
     if (ids.length === 0) return [];
-    const cleanups = ids.map(id => `crm resource cleanup ${id} ${node}`);
+    const cleanups = ids.map(id => offerStep({ verb: 'cleanup', subject: id, node }));
     return {
       kind: 'unfinished-procedure',
       severity: 'attention',
@@ -38,7 +39,7 @@ export const findRollFailures = (status: ClusterStatus): readonly Finding[] =>
       cause: 'bad-release',
       weakness: { id: `roll ${node}`, subjects: [node] },
       text: `${formatList(ids)} failed on ${node} in a roll that was given up`,
-      details: `The roll has changed that host, so a failover to it can fail. Repair it, then run "${cleanups.join('; ')}".`,
-      command: cleanups.length === 1 ? cleanups.join() : '',
+      details: `The roll has changed that host, so a failover to it can fail. Repair it, then run "${cleanups.map(({ command }) => command).join('; ')}".`,
+      ...(cleanups.length === 1 && cleanups[0]),
     };
   });

@@ -11,6 +11,7 @@ import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts'
 import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
 import { listCopies, listLeaves, mayOutlastStop } from './copies.ts';
+import { offerStep } from './corrections.ts';
 import { listMissingMembers } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
 import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
@@ -89,7 +90,10 @@ export function findServiceProblems(status: ClusterStatus, { rows }: FinderConte
 }
 
 /** A move to a node that the service avoids would do nothing. A cleanup gives each node a new turn. */
-function adviseOnCrashLoop(status: ClusterStatus, id: string): Pick<Problem, 'details' | 'command'> {
+function adviseOnCrashLoop(
+  status: ClusterStatus,
+  id: string,
+): Pick<Problem, 'details' | 'command' | 'correction'> {
   const withoutAdvice = { details: UNSTABLE_REASON, command: '' };
   const resource = indexResources(status).get(id);
   const service = resource && status.resourceById.get(getServiceId(resource));
@@ -97,14 +101,14 @@ function adviseOnCrashLoop(status: ClusterStatus, id: string): Pick<Problem, 'de
 
   const avoided = [...new Set(listLeaves(service).flatMap(leaf => listAvoidedNodes(status, leaf)))];
   if (avoided.length > 0) {
-    const command = `crm resource cleanup ${service.id}`;
+    const cleanup = offerStep({ verb: 'cleanup', subject: service.id });
     // After a turn on each node, it fails on one that it does not avoid.
     const looping = listLeaves(service).filter(leaf => listAvoidedNodes(status, leaf).length > 0);
     const broken = status.nodes
       .map(({ name }) => name)
       .filter(node => looping.some(leaf => hasFailureOn(status, leaf, node)));
-    const details = `${UNSTABLE_REASON} It avoids ${formatList(avoided)}, where it has failed likewise. Repair it on ${broken.join(', ')}, then run "${command}".`;
-    return { details, command };
+    const details = `${UNSTABLE_REASON} It avoids ${formatList(avoided)}, where it has failed likewise. Repair it on ${broken.join(', ')}, then run "${cleanup.command}".`;
+    return { details, ...cleanup };
   }
 
   const runsWhereItFailed = indexUnstable(status)

@@ -4,6 +4,7 @@ import { expectDefined } from '../base/assert.ts';
 import { memoize } from '../base/memoize.ts';
 import { compareText, formatList } from '../base/text.ts';
 import { stripInstanceNumber } from '../model/names.ts';
+import { type Correction, type Offer, offerStep } from './corrections.ts';
 import type { Overview } from './overview.ts';
 import type { Problem } from './problems.ts';
 import type { ResourceRow, RowService } from './rows.ts';
@@ -27,6 +28,8 @@ export const LAST_KNOWN = ' (last known state)';
 /** One line, which can stand for several problems. */
 export interface Cause extends Problem {
   readonly commands: readonly string[];
+  /** Those of `commands` that exist as data. */
+  readonly corrections: readonly Correction[];
   /** The next attempt of `self-heal`, or the reason against one. */
   readonly outlook?: Problem | undefined;
   /** A service that is down for this cause. */
@@ -136,7 +139,7 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
         severity: down.size > 0 && problem.kind === 'unfencing-failed' ? 'failed' : problem.severity,
         // The heading has that time.
         since: CONSEQUENCES.includes(problem.kind) ? null : problem.since,
-        commands: [problem.command].filter(Boolean),
+        ...collectOffers([problem]),
         service: problem.kind === 'not-running' ? problem.subject : undefined,
       }),
     );
@@ -151,6 +154,15 @@ function rankCause({ kind, severity, service }: Cause): number {
 }
 
 const listUnique = (names: readonly string[]): readonly string[] => [...new Set(names)].filter(Boolean);
+
+/** Each command once. */
+function collectOffers(offers: readonly Offer[]): Pick<Cause, 'commands' | 'corrections'> {
+  const byCommand = new Map(offers.map(({ command, correction }) => [command, correction]));
+  return {
+    commands: [...byCommand.keys()].filter(Boolean),
+    corrections: [...byCommand.values()].filter(correction => correction !== undefined),
+  };
+}
 
 /** `web, shop failed on node1; mail failed on node2`: resources share a clause only if they share their nodes. */
 function describePlaces(failures: readonly Problem[]): string {
@@ -174,7 +186,7 @@ function mergeFailures(same: readonly Problem[], effects: readonly Problem[]): C
     compareText(left.retry?.next ?? '~', right.retry?.next ?? '~'),
   );
   const isLiteral = ids.length === 1 || same.every(({ details }) => details === first.details);
-  const cleanups = same.length === 1 ? [first.command] : ids.map(id => `crm resource cleanup ${id}`);
+  const cleanups = same.length === 1 ? [first] : ids.map(id => offerStep({ verb: 'cleanup', subject: id }));
   return {
     ...first,
     severity: [...same, ...effects].some(({ severity }) => severity === 'failed') ? 'failed' : 'attention',
@@ -182,9 +194,6 @@ function mergeFailures(same: readonly Problem[], effects: readonly Problem[]): C
     details: isLiteral ? first.details : `${first.details} The others failed likewise.`,
     outlook: next,
     since: effects.length === 0 ? first.since : null,
-    commands:
-      next === undefined
-        ? cleanups
-        : listUnique(retries.flatMap(({ kind, command }) => (kind === next.kind ? command : []))),
+    ...collectOffers(next === undefined ? cleanups : retries.filter(({ kind }) => kind === next.kind)),
   };
 }

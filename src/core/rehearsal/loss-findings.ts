@@ -2,6 +2,7 @@
 
 import { formatList } from '../base/text.ts';
 import { toAcceptedNote } from '../health/acceptance.ts';
+import { offerStep } from '../health/corrections.ts';
 import { UNREADY_SPARE } from '../health/node-checks.ts';
 import type { Finding } from '../health/problems.ts';
 import { countVotesWithout } from '../health/quorum.ts';
@@ -70,9 +71,8 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
     }
     if (retried !== undefined) {
       const text = `After ${loss}, ${formatList(retried)} would need a new attempt on a node where it has failed`;
-      const cleanups = retried.map(id => `crm resource cleanup ${id}`);
-      const details = `Repair that node, then run ${formatList(cleanups.map(cleanup => `"${cleanup}"`))}.`;
-      const command = cleanups.length === 1 ? cleanups.join() : '';
+      const cleanups = retried.map(id => offerStep({ verb: 'cleanup', subject: id }));
+      const details = `Repair that node, then run ${formatList(cleanups.map(({ command }) => `"${command}"`))}.`;
       findings.push({
         ...common,
         kind: 'last-resort',
@@ -80,7 +80,7 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
         resources: retried,
         text,
         details,
-        command,
+        ...(cleanups.length === 1 && cleanups[0]),
       });
     }
     return findings;

@@ -14,7 +14,6 @@ import {
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { sortByRelevance } from '../../core/report/explanation/relevance.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
-import { parseStep } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
@@ -157,7 +156,7 @@ function Reasons({ resource }: { readonly resource: string }): ReactNode {
   return shown && <Advice text={`${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`} />;
 }
 
-function Remedy({ kind, commands, subject }: Cause): ReactNode {
+function Remedy({ kind, commands, corrections, subject }: Cause): ReactNode {
   const [command = ''] = commands;
   const { abilities } = useLive();
   if (kind.startsWith('ticket-'))
@@ -166,8 +165,11 @@ function Remedy({ kind, commands, subject }: Cause): ReactNode {
         Tickets
       </Link>
     );
-  const [step, ...further] = commands.flatMap(line => parseStep(line) ?? []);
-  const update = /^crm configure (.*)/.exec(command)?.[1];
+
+  const [step, ...further] = corrections.flatMap(correction =>
+    correction.kind === 'step' ? correction.step : [],
+  );
+  const update = corrections.find(correction => correction.kind === 'update')?.update;
   const mayConfigure = abilities.includes('configure');
   if (step !== undefined && abilities.includes(getStepAbility(step)))
     return <StepButton {...step} further={further} />;
@@ -182,7 +184,7 @@ function Remedy({ kind, commands, subject }: Cause): ReactNode {
   if (kind === 'node-offline' && abilities.includes('operate'))
     return <HostCommandsButton node={subject}>Start…</HostCommandsButton>;
   if (kind === 'node-unchecked' && abilities.includes('operate')) return <CheckButton />;
-  if (command !== '' && step === undefined && update === undefined) return <Command text={command} />;
+  if (command !== '' && corrections.length === 0) return <Command text={command} />;
   if (subject !== '') return <Button onClick={() => selectSubject(subject)}>Details</Button>;
   return (
     (kind === 'fencing-disabled' || kind === 'no-fence-device') && (

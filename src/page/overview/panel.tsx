@@ -7,7 +7,7 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import { isServiceUnit } from '../../core/model/service-units.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Result } from '../../planning/planner.ts';
-import { parseStep, type Verb } from '../../planning/steps.ts';
+import type { Verb } from '../../planning/steps.ts';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { FormButtons } from '../draft/forms/resource-form.tsx';
@@ -79,11 +79,11 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   const replica = overview.nodes.find(
     other => other.isReplica && other.host === selectedNode && other.name in cells,
   );
-  const failure = overview.problems.find(other => other.kind === 'failed-operation' && other.subject === id);
+  const problem = overview.problems.find(other => other.kind === 'failed-operation' && other.subject === id);
   const node =
     (selectedNode in cells ? selectedNode : (replica?.name ?? selectedNode)) ||
     active[0] ||
-    parseStep(failure?.command ?? '')?.node ||
+    problem?.failure?.node ||
     overview.nodes[0]?.name ||
     '';
   const hasCopies =

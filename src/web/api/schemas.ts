@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { HOLDS } from '../../core/cib/retry-note.ts';
+import { CORRECTION_VERBS } from '../../core/health/corrections.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problem-table.ts';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
@@ -73,6 +74,23 @@ export const OVERVIEW = z.strictObject({
       text: z.string(),
       details: z.string(),
       command: z.string().describe('Command that corrects it'),
+      correction: z
+        .discriminatedUnion('kind', [
+          z.strictObject({
+            kind: z.literal('step'),
+            step: z.strictObject({
+              verb: z.enum(CORRECTION_VERBS),
+              subject: z.string(),
+              node: z.string().optional(),
+            }),
+          }),
+          z.strictObject({
+            kind: z.literal('update'),
+            update: z.string().describe('A statement in crm syntax'),
+          }),
+        ])
+        .optional()
+        .describe('That command as data, if it is a step or an update for POST /changes'),
       since: z.string().nullable(),
       failure: z
         .strictObject({

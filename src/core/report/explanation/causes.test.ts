@@ -115,9 +115,10 @@ test('a failed fencing has its reason and the command for another attempt, also 
   assert.match(explainSubject(computePlan(cluster), 'web'), /"crm node fence n3" makes another/);
   assert.match(readLastAttempts(cluster), /: fencing of n3 failed: .*no route to the board/);
   for (let i = 0; i < 5; i += 1) {
-    const [{ details, commands }] = readCauses(cluster);
+    const [{ details, commands, corrections }] = readCauses(cluster);
     assert.match(details, /The last attempt failed: .*no route to the board/);
     assert.deepEqual(commands, ['crm node fence n3']);
+    assert.deepEqual(corrections, [{ kind: 'step', step: { verb: 'fence', subject: 'n3' } }]);
     cluster.run(700);
   }
 });
