@@ -93,5 +93,6 @@ export function parseState(text: string): { readonly condition: string; readonly
 /** Whether a state is that of a standby which is connected to its primary. */
 export function isStreaming(state: string): boolean {
   const { condition, details } = parseState(state);
-  return condition.endsWith('standby') && !details.startsWith(NOT_CONNECTED);
+  const isStandby = condition.endsWith('standby');
+  return isStandby && !details.startsWith(NOT_CONNECTED);
 }

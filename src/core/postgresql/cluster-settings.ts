@@ -24,8 +24,10 @@ const OWN_NAMES =
 
 /** The reason for which no server needs to be asked. */
 export function findNameProblem(name: string): string | undefined {
-  if (!/^[a-z_]\w*(?:\.[a-z_]\w*)?$/.test(name) || /^include(?:_dir|_if_exists)?$/.test(name))
-    return `"${name}" is no name of a setting`;
+  const isWellFormed = /^[a-z_]\w*(?:\.[a-z_]\w*)?$/.test(name);
+  const isIncludeDirective = /^include(?:_dir|_if_exists)?$/.test(name);
+  if (!isWellFormed || isIncludeDirective) return `"${name}" is no name of a setting`;
+
   return OWN_NAMES.test(name) ? `${name} belongs to the agent` : undefined;
 }
 

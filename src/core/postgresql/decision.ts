@@ -137,19 +137,31 @@ export type Step =
 
 export function planPromotion(view: View): readonly Step[] | Failure {
   const { record, local, peers } = view;
-  // The person may mean that copy to be the database. New commits on another would make the choice a loss either way.
+
+  // A person has restored or promoted a copy, and may mean it to be the database. New commits on another copy would make the choice
+  // a loss either way. A peer's work blocks no failover once a primary has run beside it.
   const manual = local.manualWork ? local : peers.find(({ manualWork }) => manualWork?.isBypassed === false);
   if (manual !== undefined) return failWith(`${manual.node} was restored or promoted ${BY_HAND}`);
-  // No disk shows that it lacks the last commits, so only the record can.
-  if (record !== undefined && !listRecordedNodes(record).includes(local.node))
+
+  // node1 continues alone while node2 is down. Then both lose their power, and node2 boots first. Its disk does not show that it lacks
+  // commits, so only the record can. If node2 were promoted, the repair of node1 would delete them.
+  const isOutsideRecord = record !== undefined && !listRecordedNodes(record).includes(local.node);
+  if (isOutsideRecord)
     return failWith(`only ${listRecordedNodes(record).join(' or ')} is known to have all commits`);
+
   const unrecovered = `${local.node} has not recovered its data yet`;
   if (local.position === undefined) return failWith(unrecovered);
+
   const obstacle = findMissingData(view, local.position);
-  // The position of a starting server is that of its control file. Its WAL can have all that it seems to lack.
-  const isRecovering = local.state === 'starting' && !local.isAtEnd;
-  if (obstacle !== undefined) return failWith(isRecovering ? unrecovered : obstacle);
+  if (obstacle !== undefined) {
+    // The position of a starting server is that of its control file. Its WAL can have all that it seems to lack.
+    // If a crashed primary reported missing commits, the health would offer to replace a healthy standby.
+    return failWith(isRecovering(local) ? unrecovered : obstacle);
+  }
   assert(holds(local.position, local.mark), 'a promoted copy has all commits that it has held');
+
+  // The write comes first. Otherwise the server could confirm commits while the record still names the former primary, and that
+  // node could be promoted again without them.
   const generation = (record?.generation ?? 0) + 1;
   return [
     { kind: 'write', record: { system: local.position.system, generation, primary: local.node } },
@@ -158,27 +170,42 @@ export function planPromotion(view: View): readonly Step[] | Failure {
   ];
 }
 
+/** With `isAtEnd`, the recovery of a starting server is stuck, and no wait would help. */
+const isRecovering = ({ state, isAtEnd }: Report): boolean => state === 'starting' && !isAtEnd;
+
+/** Any other copy can have WAL beyond the position in its report. */
 const isFullyKnown = ({ state, isAtEnd }: Report): boolean =>
   state === 'empty' || (state === 'standby' && isAtEnd === true);
 
+/** Why the local copy, at this position, may lack confirmed commits. */
 function findMissingData({ record, local, peers, absent }: View, position: Position): string | undefined {
   // After a restore of a disk or of the CIB, the record can name a node that lacks commits.
   const marked = [...peers, local].find(({ mark }) => !holds(position, mark));
   if (marked !== undefined) return `${local.node} ${LACKS_COMMITS} ${marked.node}`;
+
+  // Only a comparison of all disks can replace the record: the node that is left out can be the one with the last commits.
   if (record === undefined) {
-    // Only a comparison of all disks can replace the record.
     const unknown = [...absent, ...peers.flatMap(peer => (isFullyKnown(peer) ? [] : peer.node))];
     if (unknown.length > 0)
       return `the cluster has no record of the primary, and the data of ${unknown.join(', ')} are unknown`;
-  } else if (record.system !== position.system) return `${local.node} has another database than the cluster`;
-  // A standby has more than its primary only after a restore. Its mark can lack the last seconds.
+  }
+
+  // The record names the node, but a folder from another `initdb` has none of the commits.
+  const isOtherDatabase = record !== undefined && record.system !== position.system;
+  if (isOtherDatabase) return `${local.node} has another database than the cluster`;
+
+  // A standby has more than its primary only after a restore. Its mark can lack the last seconds, so its position counts.
+  // The recorded primary is no rival of its standby: the WAL that only the primary has is unconfirmed.
   const rivals = peers.filter(({ node }) => record === undefined || node === record.standby);
-  // The record and the marks vouch for this copy. If the backup is from a twin timeline, its repair keeps its whole folder.
+
+  // A standby from a backup without its history file would count as newer than its primary, and no node would be promoted.
+  // The record and the marks vouch for the local copy. If the backup is from a twin timeline, its repair keeps its whole folder.
   const isOlderBackup = ({ position: other }: Report): boolean =>
     record !== undefined &&
     other !== undefined &&
     lacksHistory(other.timeline) &&
     holdsByNumber(position, other);
+
   const newer = rivals.find(peer => !holds(position, peer.position) && !isOlderBackup(peer));
   return newer && `${newer.node} has changes that ${local.node} lacks`;
 }
@@ -197,30 +224,45 @@ interface PrimaryFacts {
 export function planReplication({ record, local }: View, facts: PrimaryFacts): readonly Step[] | Failure {
   const { system, awaited, wanted } = facts;
   assert(wanted !== local.node, 'a primary is not its own standby');
-  if (record !== undefined && record.system !== system)
-    return failWith('the record is that of another database');
+
+  // A write would delete the only list of the nodes that have all commits of that database.
+  const isOtherDatabase = record !== undefined && record.system !== system;
+  if (isOtherDatabase) return failWith('the record is that of another database');
+
+  // A record with another primary comes from a restore if it is older than the local promotion, and is replaced.
+  // Otherwise it comes from a successor. A write would then name this node, which lacks the commits of that successor.
   const isRecorded = record?.primary === local.node;
-  // An older record comes from a restore, and is replaced. A newer one comes from a successor.
-  if (record !== undefined && !isRecorded && record.generation >= facts.generation)
-    return failWith(`the record names ${record.primary} as the primary`);
+  const hasSuccessor = record !== undefined && !isRecorded && record.generation >= facts.generation;
+  if (hasSuccessor) return failWith(`the record names ${record.primary} as the primary`);
+
+  const isSettled = isRecorded && record.standby === wanted && awaited === wanted;
+  if (isSettled) return [];
+
   const generation = Math.max(record?.generation ?? 0, facts.generation) + 1;
   const write = (standby?: string): Step => ({
     kind: 'write',
     record: { system, generation, primary: local.node, standby },
   });
-  if (isRecorded && record.standby === wanted && awaited === wanted) return [];
   const release: readonly Step[] = [write(), { kind: 'wait-for', standby: wanted }];
-  // The other nodes leave the record before a commit can pass them by.
-  if (!isRecorded || record.standby !== undefined) return release;
-  // The record shows no standby, but an unanswered entry of the awaited one can still arrive.
+
+  // The other nodes leave the record before a commit can pass them by. Otherwise a failover could promote one without that commit.
+  // That includes the wanted standby, if commits have not waited for it.
+  const namesAnother = !isRecorded || record.standby !== undefined;
+  if (namesAnother) return release;
+
+  // The record shows no standby, but an unanswered entry of the awaited one can still arrive. The write raises the generation, so
+  // that this entry fails.
   const awaitsAnother = awaited !== undefined && awaited !== wanted;
   if (awaitsAnother) return release;
+
+  // The standby enters last. Before it has caught up, a failover would promote it without the commits that have not waited for it.
   assert(wanted !== undefined, 'only the entry of a standby is left');
   return [{ kind: 'wait-for', standby: wanted }, { kind: 'catch-up', standby: wanted }, write(wanted)];
 }
 
 export type PlacedReport = Report & { readonly position: Position };
 
+/** The source for the other copies. The record changes before the server does, so the node that it names can still be a standby. */
 export const findPrimary = ({ record, peers }: Pick<View, 'record' | 'peers'>): PlacedReport | undefined =>
   peers.find(
     (peer): peer is PlacedReport =>
@@ -245,44 +287,69 @@ export type Course =
 /** How a node that is not the primary gets the primary's data. */
 export function chooseCourse(view: View): Course {
   const { state, position, backup, mark, manualWork } = view.local;
+
+  // A person has restored this copy to the minute before a `DROP TABLE`. Its WAL has diverged like that of a crashed primary, and a
+  // repair would undo the restore.
   if (manualWork !== undefined) return { kind: 'conflict', reason: manualWork.reason };
+
   const primary = findPrimary(view);
   if (primary === undefined) return { kind: 'wait', reason: 'there is no primary' };
   const source = withoutEnd(primary.position);
+
+  // A repair would replace a database of which the primary has nothing.
   const { system } = position ?? backup?.reached ?? source;
   if (system !== source.system)
     return { kind: 'conflict', reason: `it has another database than ${primary.node}` };
+
+  // Suppose a node with a restored disk was promoted while this one was absent. A repair would remove the commits that it lacks.
   if (!holds(source, mark))
     return { kind: 'conflict', reason: `it has confirmed commits that ${primary.node} lacks` };
+
   if (state === 'empty') return { kind: 'copy', reason: 'it has no usable data', primary };
   if (backup !== undefined) return chooseForBackup(view.local, backup, primary);
+
+  // Without a position there is no fork, so a repair could not keep the WAL that the primary lacks.
   if (position === undefined) return { kind: 'wait', reason: 'its position is unknown' };
+
   const local = { ...view.local, position };
   return holds(source, position) ? chooseForLagging(local, primary) : chooseForDiverged(local, primary);
 }
 
 function chooseForBackup({ isAtEnd }: Report, { start, reached }: BareBackup, primary: PlacedReport): Course {
   const copy = (reason: string): Repair => ({ kind: 'copy', reason, primary });
+
   // The number is enough here: the server opens only after it has found the backup's checkpoint and its end in the primary's WAL.
-  if (!holdsByNumber(withoutEnd(primary.position), reached))
-    return copy(`it is a backup from outside of the history of ${primary.node}`);
-  // No standby reads the archive.
-  if (start < (primary.oldestLsn ?? 0))
-    return copy(`it is a backup, and ${primary.node} has deleted the WAL that it needs`);
+  const isInHistory = holdsByNumber(withoutEnd(primary.position), reached);
+  if (!isInHistory) return copy(`it is a backup from outside of the history of ${primary.node}`);
+
+  // No standby reads the archive: a `restore_command` that hangs would hold up a promotion.
+  const needsDeletedWal = start < (primary.oldestLsn ?? 0);
+  if (needsDeletedWal) return copy(`it is a backup, and ${primary.node} has deleted the WAL that it needs`);
+
   if (isAtEnd) return copy('its recovery makes no progress');
   return { kind: 'follow', reason: `it is a backup, and ${primary.node} has the WAL that it needs`, primary };
 }
 
 function chooseForLagging({ state, position, isAtEnd }: PlacedReport, primary: PlacedReport): Course {
+  // The primary can have an old segment before a gap. A standby could not stream across that gap, and would never get its new copy.
+  const firstUsableLsn = primary.gaplessLsn ?? primary.oldestLsn ?? 0;
+
   // Before the end of its own WAL, it is unknown which WAL the copy needs.
-  if (isAtEnd && position.lsn < (primary.gaplessLsn ?? primary.oldestLsn ?? 0))
+  const needsDeletedWal = isAtEnd && position.lsn < firstUsableLsn;
+  if (needsDeletedWal)
     return { kind: 'copy', reason: `${primary.node} has deleted the WAL that it needs`, primary };
-  if (isAtEnd && state === 'starting')
-    return { kind: 'copy', reason: 'its recovery makes no progress', primary };
+
+  // A standby that accepts connections and is at its end only waits for WAL, and keeps its data.
+  const isStuck = isAtEnd && state === 'starting';
+  if (isStuck) return { kind: 'copy', reason: 'its recovery makes no progress', primary };
+
   return { kind: 'follow', reason: `${primary.node} has all its WAL`, primary };
 }
 
-function chooseForDiverged({ state, position, isAtEnd }: PlacedReport, primary: PlacedReport): Course {
+function chooseForDiverged(local: PlacedReport, primary: PlacedReport): Course {
+  const { state, position } = local;
+
+  // Each repair gets the fork. A mark moves only with monitors and stops, so the WAL after the fork can have confirmed commits.
   const fork = findFork(position, withoutEnd(primary.position));
   const diverged = lacksHistory(position.timeline)
     ? `it lacks the history file for a comparison with ${primary.node}`
@@ -293,19 +360,32 @@ function chooseForDiverged({ state, position, isAtEnd }: PlacedReport, primary: 
     primary,
     fork,
   });
+
   // Before the end of a recovery, the files can have changes that pg_rewind would not find in the WAL.
-  if (state === 'starting' && !isAtEnd)
-    return { kind: 'wait', reason: `${diverged}, and is still recovering` };
+  if (isRecovering(local)) return { kind: 'wait', reason: `${diverged}, and is still recovering` };
   if (state !== 'standby') return copy('cannot end the recovery that a rewind needs');
-  if (fork < (primary.oldestLsn ?? 0)) return copy(`${primary.node} has deleted the WAL that a rewind needs`);
+
+  const needsDeletedWal = fork < (primary.oldestLsn ?? 0);
+  if (needsDeletedWal) return copy(`${primary.node} has deleted the WAL that a rewind needs`);
+
   if (hasAmbiguousTimeline(position, primary.position))
     return copy('a rewind would confuse two timelines with the same number');
+
   return { kind: 'rewind', reason: diverged, primary, fork };
 }
 
 /** The mark moves only forward, and only within the WAL of the copy. Each later primary must hold `confirmed`. */
 export function advanceMark({ position, mark }: Report, confirmed: Mark | undefined): Mark | undefined {
   if (position === undefined || confirmed === undefined) return mark;
-  const isForward = confirmed.lsn > (mark?.lsn ?? -1) && holds(position, mark) && holds(position, confirmed);
-  return isForward ? toMark(confirmed) : mark;
+
+  const isForward = confirmed.lsn > (mark?.lsn ?? -1);
+  if (!isForward) return mark;
+
+  // The copy has lost commits that it has held, as by a restore of its data. A new mark would erase the evidence of that.
+  if (!holds(position, mark)) return mark;
+
+  // The copy lags. With a mark beyond its own WAL, it would count as one that has lost commits.
+  if (!holds(position, confirmed)) return mark;
+
+  return toMark(confirmed);
 }

@@ -30,6 +30,7 @@ export const listTimelines = ({ ancestors, timeline }: Position): readonly Timel
   timeline,
 ];
 
+/** For a timeline whose missing stamp is certain. It then differs from a twin that has a stamp. */
 export const withFinalStamp = (timeline: Timeline): Timeline =>
   timeline.stamp === undefined && timeline.begin > 0 ? { ...timeline, isUnstamped: true } : timeline;
 
@@ -39,17 +40,23 @@ export const lacksHistory = ({ id, begin }: Timeline): boolean => id > 1 && begi
 const isStampKnown = ({ stamp, isUnstamped }: Timeline): boolean =>
   stamp !== undefined || isUnstamped === true;
 
-const isSameTimeline = (left: Timeline, right: Timeline): boolean =>
-  left.id === right.id &&
-  left.begin === right.begin &&
-  (left.stamp === right.stamp || !isStampKnown(left) || !isStampKnown(right));
+function isSameTimeline(left: Timeline, right: Timeline): boolean {
+  if (left.id !== right.id || left.begin !== right.begin) return false;
+
+  // After a restore, two promotions can begin the same id at the same byte. Such twins have different WAL, and only their stamps
+  // differ. A stamp that may only have been missed is no difference.
+  const areStampsKnown = isStampKnown(left) && isStampKnown(right);
+  return !areStampsKnown || left.stamp === right.stamp;
+}
 
 /** The byte at which the copy leaves the timeline; -1 if it has never been on it. */
 function findEnd(position: Position, timeline: Timeline): number {
   const timelines = listTimelines(position);
   const i = timelines.findIndex(other => isSameTimeline(other, timeline));
   if (i < 0) return -1;
-  // After a restore, the history also lists the timelines of the archive that the recovery has not reached.
+
+  // After a restore, the history also lists the timelines of the archive that the recovery has not reached. By the begin of the next
+  // timeline alone, the copy would seem to hold commits that it has never replayed.
   const laterBegins = timelines.slice(i + 1).map(({ begin }) => begin);
   return laterBegins.length > 0 ? Math.min(...laterBegins) : position.lsn;
 }
@@ -101,17 +108,23 @@ export function parseHistory(id: number, text: string): Pick<Position, 'ancestor
   const ancestors: Timeline[] = [];
   let timeline: Timeline = { id, begin: 0 };
   let next: Pick<Timeline, 'stamp'> = {};
+
   for (const line of text.split('\n')) {
-    const [, parent, end] = /^\s*(\d+)\s+(\w+\/\w+)/.exec(line) ?? [];
+    const { parent, end } = /^\s*(?<parent>\d+)\s+(?<end>\w+\/\w+)/.exec(line)?.groups ?? {};
     if (end !== undefined) {
+      // The agent has promoted a copy on a person's timeline, and another copy can be on a twin of it. Unless the missing stamp is
+      // final, the primary would seem to have the WAL of that twin.
       const ancestor = { ...timeline, id: Number(parent) };
-      // The agent has promoted a copy on a person's timeline. Another copy can be on a twin of it.
-      ancestors.push(next.stamp === undefined ? ancestor : withFinalStamp(ancestor));
+      const isEndedByAgent = next.stamp !== undefined;
+      ancestors.push(isEndedByAgent ? withFinalStamp(ancestor) : ancestor);
+
       timeline = { id, begin: parseLsn(end), ...next };
       next = {};
-    } else if (line.startsWith(NEXT_STAMP_PREFIX)) next = { stamp: line.slice(NEXT_STAMP_PREFIX.length) };
-    else if (line.startsWith(STAMP_PREFIX))
+    } else if (line.startsWith(NEXT_STAMP_PREFIX)) {
+      next = { stamp: line.slice(NEXT_STAMP_PREFIX.length) };
+    } else if (line.startsWith(STAMP_PREFIX)) {
       timeline = { ...timeline, stamp: line.slice(STAMP_PREFIX.length) };
+    }
   }
   return { ancestors, timeline };
 }
@@ -119,8 +132,11 @@ export function parseHistory(id: number, text: string): Pick<Position, 'ancestor
 /** Whether a person has begun the timeline. `accepted` are the timelines that count as the agent's. */
 export function isManualTimeline({ id, begin, stamp }: Timeline, accepted: readonly Timeline[]): boolean {
   if (stamp !== undefined) return false;
+
   // Each promotion leaves a history file, and only a timeline without one begins at 0.
   if (begin === 0) return false;
-  // A person and the agent can promote two copies at the same byte. So a timeline with a stamp does not cover this one.
+
+  // A person and the agent can promote two copies at the same byte. If the agent's timeline covered this one, a repair would
+  // overwrite the person's work. So only an accepted timeline without a stamp counts.
   return !accepted.some(other => other.id === id && other.begin === begin && other.stamp === undefined);
 }

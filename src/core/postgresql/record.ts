@@ -27,13 +27,15 @@ function findPair(properties: XmlElement, resource: string): XmlElement | undefi
     .find(pair => attribute(pair, 'name') === getName(resource));
 }
 
-/** `properties` is the section `crm_config`. A damaged record counts as none. */
+const RECORD =
+  /^system=(?<system>\d+) generation=(?<generation>\d{1,15}) primary=(?<primary>\S+)(?: standby=(?<standby>\S+))?$/;
+
+/** `properties` is the section `crm_config`. A damaged record counts as none: a promotion then compares the copies of all nodes. */
 export function readRecord(properties: XmlElement, resource: string): DatabaseRecord | undefined {
   const pair = findPair(properties, resource);
-  const [, system, generation, primary, standby] =
-    /^system=(\d+) generation=(\d{1,15}) primary=(\S+)(?: standby=(\S+))?$/.exec(
-      (pair && attribute(pair, 'value')) ?? '',
-    ) ?? [];
+  const value = (pair && attribute(pair, 'value')) ?? '';
+
+  const { system, generation, primary, standby } = RECORD.exec(value)?.groups ?? {};
   if (system === undefined || primary === undefined) return undefined;
   return { system, generation: Number(generation), primary, standby };
 }
@@ -47,8 +49,10 @@ export const findRecord = (
 export function createRecordWrite(properties: XmlElement, resource: string, record: DatabaseRecord): CibCall {
   const name = getName(resource);
   const value = formatRecord(record);
-  const id = `${resource}-record`;
   const sets = '/cib/configuration/crm_config/cluster_property_set';
+
+  // A reading can be outdated, and a write without an answer can arrive late. Either would replace a newer record, and could name a
+  // node that lacks commits. So the path matches only the value that was read.
   const old = findPair(properties, resource);
   if (old !== undefined) {
     const xpath = `${sets}/nvpair[@name="${name}"][@value="${attribute(old, 'value')}"]`;
@@ -58,8 +62,12 @@ export function createRecordWrite(properties: XmlElement, resource: string, reco
       input: element('nvpair', { id: attribute(old, 'id'), name, value }),
     };
   }
+
+  // The ids are the same on each node. So of two writes that have both read no record, the second fails.
+  const id = `${resource}-record`;
   const pair = element('nvpair', { id: `${id}-${name}`, name, value });
-  return child(properties, 'cluster_property_set', id) === undefined
-    ? { operation: 'create', section: 'crm_config', input: element('cluster_property_set', { id }, [pair]) }
-    : { operation: 'create', xpath: `${sets}[@id="${id}"]`, input: pair };
+  const hasSet = child(properties, 'cluster_property_set', id) !== undefined;
+  return hasSet
+    ? { operation: 'create', xpath: `${sets}[@id="${id}"]`, input: pair }
+    : { operation: 'create', section: 'crm_config', input: element('cluster_property_set', { id }, [pair]) };
 }
