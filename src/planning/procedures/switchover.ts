@@ -40,18 +40,31 @@ export function beginSwitchover(
   if (service === undefined) return { refusals: [`there is no service ${request.resource}`] };
   const problem = findServiceProblem(present.status, service);
   if (problem !== undefined) return { refusals: [problem] };
+
   const situation = { input, present, service };
   const prefix = getPrefix(service.id);
+
+  // A killed switchover leaves its preference. Its repetition continues to the same node, and does not move the service again.
   const leftover = listLocations(input.cib).find(location => idOf(location) === prefix);
   const named = request.node ?? (leftover && readPreferredNode(leftover));
   const targets = named === undefined ? listTargets(situation) : [resolveNodeNameInCib(input.cib, named)];
+
   const refusals: string[] = [];
   for (const node of targets) {
     const stages = node === service.node ? [] : createStages(situation, node);
+    if (isExpectedFailure(stages)) {
+      refusals.push(stages.message);
+      continue;
+    }
+
+    // A unit that runs there without the disk of its group may have data of its own. A person must look at it first.
     const stray = request.isForced ? undefined : describeStrayCopy(present.status, service, node);
-    if (isExpectedFailure(stages)) refusals.push(stages.message);
-    else if (stray !== undefined) refusals.push(stray);
-    else return { request: { ...request, resource: service.id, node }, prefix, stages };
+    if (stray !== undefined) {
+      refusals.push(stray);
+      continue;
+    }
+
+    return { request: { ...request, resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };
 }
@@ -63,10 +76,10 @@ function findServiceProblem(status: ClusterStatus, { id, kind, node, copies }: S
     return `${id} ${verb} several nodes at once; "crm node drain" takes it off one`;
   }
   if (node === undefined) return `${id} has no primary`;
+
   const root = status.resourceById.get(id);
-  return root !== undefined && hasPart(root, ({ flags }) => !flags.managed)
-    ? `the cluster does not manage ${id} now`
-    : undefined;
+  const hasUnmanagedPart = root !== undefined && hasPart(root, ({ flags }) => !flags.managed);
+  return hasUnmanagedPart ? `the cluster does not manage ${id} now` : undefined;
 }
 
 /** The nodes whose check has found an obstacle come last. Otherwise the node that the cluster would choose comes first. */
@@ -87,21 +100,29 @@ function createStages(situation: Situation, node: string): readonly Stage[] | Fa
   const { input, present, service } = situation;
   const problem = findTargetProblem(situation, node);
   if (problem !== undefined) return failWith(problem);
+
   const prefix = getPrefix(service.id);
-  const preference = createPreference(present.status, service, { id: prefix, node });
+  const text = `move ${nameService(service)} from ${service.node} to ${node}`;
   const services = listServices(present.status);
+
+  // The preference alone is tried first. An infinite stickiness or preference for the present node outweighs it, and needs the ban.
+  const preference = createPreference(present.status, service, { id: prefix, node });
+  const ban = createBan(service, SWITCHOVER_PREFIX);
+
   let refusal = '';
-  for (const holds of [[preference], [preference, createBan(service, SWITCHOVER_PREFIX)]]) {
-    const text = `move ${nameService(service)} from ${service.node} to ${node}`;
+  for (const holds of [[preference], [preference, ban]]) {
     const stage = { text, holds, arrivals: [{ id: service.id, kind: service.kind, node }] };
     const outlook = lookAhead(input, applyStage(input.cib, prefix, stage));
-    if (findNodeOf(outlook.services, service.id) !== node) {
+    const arrives = findNodeOf(outlook.services, service.id) === node;
+    if (!arrives) {
       refusal = describeObstacle(outlook.transitions[0] ?? present, service, node);
       continue;
     }
+
     const [loss] = listLosses(services, outlook.services);
-    const [badPromotion] = listBadPromotions(services, outlook.services);
     if (loss !== undefined) return failWith(`a move to ${node} would stop ${loss.resource}`);
+
+    const [badPromotion] = listBadPromotions(services, outlook.services);
     return badPromotion === undefined ? [stage] : failWith(badPromotion);
   }
   return failWith(refusal);
@@ -118,10 +139,14 @@ function findTargetProblem({ present, service }: Situation, name: string): strin
   if (!node.online || node.shutdown) return `${name} is offline`;
   if (node.standby) return `${name} is in standby`;
   if (node.maintenance) return `${name} is in maintenance`;
+
   if (service.kind === 'primary') return findReplicaProblem(service, name);
+
   // A preference would override a negative score, and give the permission that a cluster with symmetric-cluster=false requires.
   const places = findPlaces(present.cluster);
   if (places[service.id]?.includes(name)) return undefined;
+
+  // The refusal names the member that cannot run there. The first member's reason can be a mere stickiness.
   const group = present.cluster.resources.find(({ id, kind }) => id === service.id && kind === 'group');
   const barred = group?.children.find(({ id }) => !places[id]?.includes(name));
   return describeObstacle(present, service, name, barred?.id);
@@ -141,17 +166,21 @@ export function endSwitchover(input: ScheduleInput, status: ClusterStatus, id: s
   const isOwn = (other: string) => isHoldOf(getPrefix(id), other);
   const cib = replaceLocations(input.cib, other => isOwn(other) || other === keptId);
   if (service?.node === undefined) return { cib, lines: [] };
+
   const { node } = service;
   const result = `${nameService(service)} is on ${node}`;
   const outlook = lookAhead(input, cib);
   const next = findNodeOf(outlook.services, id);
   if (next === node) return { cib, lines: [result] };
+
   const reason = describeReturn(outlook.transitions[0], service, next);
+  const consequence = next === undefined ? 'stop' : `move to ${next}`;
+  const preference = createPreference(status, service, { id: keptId, node });
   return {
-    cib: replaceLocations(cib, isOwn, [createPreference(status, service, { id: keptId, node })]),
+    cib: replaceLocations(cib, isOwn, [preference]),
     lines: [
       result,
-      `the constraint ${keptId} stays: without it, ${nameService(service)} would ${next === undefined ? 'stop' : `move to ${next}`}${reason && ` (${reason})`}`,
+      `the constraint ${keptId} stays: without it, ${nameService(service)} would ${consequence}${reason && ` (${reason})`}`,
       `"crm resource clear ${id}" deletes it`,
     ],
     dependsOnScores: service.kind === 'primary',
@@ -165,10 +194,12 @@ function describeReturn(
 ): string {
   if (transition === undefined || next === undefined) return '';
   if (service.kind === 'single') return findReason(transition, service.id, next) ?? '';
-  const [there = 0, here = 0] = [next, service.node].map(
-    node => service.copies.find(copy => copy.node === node && copy.score !== undefined)?.score,
-  );
-  return there > here
-    ? `its agent has set the promotion score ${there} there, and ${here} on ${service.node}`
+
+  const findScore = (node: string | undefined): number =>
+    service.copies.find(copy => copy.node === node && copy.score !== undefined)?.score ?? 0;
+  const nextScore = findScore(next);
+  const presentScore = findScore(service.node);
+  return nextScore > presentScore
+    ? `its agent has set the promotion score ${nextScore} there, and ${presentScore} on ${service.node}`
     : 'the constraints and the promotion scores do not favour its present node';
 }
