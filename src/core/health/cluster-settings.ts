@@ -45,11 +45,13 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
   const constraints = sectionOf(status.cib, 'constraints');
   const locations = constraints === undefined ? [] : childrenNamed(constraints, 'rsc_location');
   const moves = locations.flatMap((location): readonly Finding[] => {
-    const resource = attribute(location, 'rsc') ?? '';
+    const resource = attribute(location, 'rsc');
     const verb = classifyId(attribute(location, 'id') ?? '');
     if (verb !== 'ban' && verb !== 'prefer') return [];
 
-    const { command, correction } = offerStep({ verb: 'clear', subject: resource });
+    // No move writes a pattern or a set, so a person has, whatever the id.
+    if (resource === undefined) return [];
+
     return [
       {
         kind: 'move-constraint',
@@ -57,9 +59,7 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
         subject: resource,
         text: describeMove(status, location, verb),
         details: 'The constraint remains from a command that moved the resource.',
-        command,
-        // A constraint with a pattern or a set names no resource for a step.
-        correction: resource === '' ? undefined : correction,
+        ...offerStep({ verb: 'clear', subject: resource }),
       },
     ];
   });

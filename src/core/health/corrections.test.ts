@@ -37,17 +37,25 @@ test('the correction of the maintenance mode is an update', () => {
   });
 });
 
-for (const [target, expected] of [
-  ['rsc="web"', [{ kind: 'step', step: { verb: 'clear', subject: 'web' } }]],
-  ['rsc-pattern="w.*"', []],
-] as const)
-  test(`the constraint of a move with ${target} has ${expected.length} corrections`, () => {
-    const status = readStatedCluster({
-      resources: formatPrimitive('web'),
-      constraints: `<rsc_location id="cli-prefer-web" ${target} node="n1" score="INFINITY"/>`,
-    });
-    assert.deepEqual(findCause(status, 'move-constraint').corrections, expected);
+const stateLocation = (target: string) =>
+  readStatedCluster({
+    resources: formatPrimitive('web'),
+    constraints: `<rsc_location id="cli-prefer-web" ${target} node="n1" score="INFINITY"/>`,
   });
+
+test('the correction for the constraint of a move clears its resource', () => {
+  assert.deepEqual(findCause(stateLocation('rsc="web"'), 'move-constraint').corrections, [
+    { kind: 'step', step: { verb: 'clear', subject: 'web' } },
+  ]);
+});
+
+test('a constraint with a pattern is not from a move, although its id says so', () => {
+  const { problems } = createOverview(stateLocation('rsc-pattern="w.*"'));
+  assert.deepEqual(
+    problems.filter(({ kind }) => kind === 'move-constraint'),
+    [],
+  );
+});
 
 test('one failure is cleared on its node, and several with one cause on all nodes', () => {
   const cluster = new HealingCluster(TWO_UNITS);
