@@ -49,7 +49,7 @@ export function findForgottenSettings(status: ClusterStatus): readonly Finding[]
     const verb = classifyId(attribute(location, 'id') ?? '');
     if (verb !== 'ban' && verb !== 'prefer') return [];
 
-    // No move writes a pattern or a set, so a person has, whatever the id.
+    // The constraint of a move names one resource. A pattern or a set is from a person.
     if (resource === undefined) return [];
 
     return [

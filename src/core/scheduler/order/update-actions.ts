@@ -101,8 +101,8 @@ export function updateBlockedDependents(action: Action): void {
 }
 
 /**
- * Updates the actions after those that a colocation has blocked. They can have had their turn before that: the promotion after a blocked
- * start would then stay in the graph, and wait for ever.
+ * Updates the successors of each action that a colocation has blocked. A colocation can block a start after the update of its promotion,
+ * which would then stay in the graph, and wait for ever.
  */
 export function updateAfterBlockedDependents({ updates }: Cluster): void {
   // An update can block further dependents, which join the list.
