@@ -27,7 +27,12 @@ for (const servers of [2, 3])
       const readStart = () => site.query(primary, 'SELECT pg_postmaster_start_time()');
       const start = await readStart();
 
-      assert.match(await site.run('node1', `${RESTART} node2`, 1), /node2 does not exist/);
+      assert.match(await site.run('node1', `${RESTART} node9`, 1), /node9 does not exist/);
+      assert.match(await site.run('node1', `${RESTART} ${primary}`, 1), /would move the primary/);
+      await site.run('node1', `${RESTART} ${standby}`);
+      assert.equal(await readStart(), start);
+      const [, successor] = await site.expectWhole();
+
       await setOnAll(hosts, 'shared_bufers = 64MB');
       assert.match(
         await site.run('node2', RESTART, 1),
@@ -41,7 +46,7 @@ for (const servers of [2, 3])
         await (servers === 2
           ? site.run('node2', `sleep 5; ${RESTART_BY_API}`)
           : site.run('node2', RESTART, 1)),
-        new RegExp(`on ${standby} has failed: .*could not access file .{1,2}pg_stat_statement`),
+        new RegExp(`on ${successor} has failed: .*could not access file .{1,2}pg_stat_statement`),
       );
       await awaitWrite(site);
       assert.equal(await readStart(), start);

@@ -281,7 +281,7 @@ export const RESOURCE_LEVEL: Level = {
       help: `With a node, restarts only the copy of a clone on that node. An address or a primary that is there moves to another copy.
 For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
 if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
-unless --may-empty gives them up.`,
+unless --may-empty gives them up. The node of its primary is refused: run a switchover first.`,
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words: [, ...operands] }) =>

@@ -6,6 +6,9 @@ import { performCall } from '../../core/cib/perform-call.ts';
 import { createRestartEnd, listRestartRequests } from '../../core/cib/restart-request.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { withAttribute, withChildren } from '../../core/xml/element.ts';
+import { listRefusals } from '../../planning/risks/risk.ts';
+import { findSideEffects } from '../../planning/side-effects.ts';
+import { restartResources } from '../commands/restart.ts';
 import { auditPrimaries } from './audits.ts';
 import { tryStandbyFirst } from './restart.ts';
 
@@ -148,4 +151,25 @@ test('a word that is no resource is refused before the first restart', async () 
   assert.equal(errors, 'ERROR: resource bb does not exist; nothing was restarted\n');
   assert.equal(status, 1);
   assert.deepEqual(listRestartRequests(hosts.cib), []);
+});
+
+for (const subject of ['postgresql', SERVER, `${SERVER}:0`])
+  test(`a restart of ${subject} is refused on the node of the primary, and on no other`, () => {
+    const { cib } = new DatabaseHosts();
+    const findRefusals = (node?: string) =>
+      listRefusals(findSideEffects({ cib, now: NOW }, cib, [{ verb: 'restart', subject, node }]).risks);
+
+    assert.match(findRefusals('a')[0]?.message, /^a restart on a would move the primary of postgresql/);
+    assert.deepEqual(findRefusals('b'), []);
+    assert.deepEqual(findRefusals(), []);
+  });
+
+test("the shell changes nothing for a restart on the primary's node", async () => {
+  const hosts = new DatabaseHosts();
+  const { cib } = hosts;
+  const { session, takeErrors } = hosts.createSession();
+  Object.assign(session.options, { force: false, checkFrequency: 'always' });
+  assert.equal(await restartResources(session, ['postgresql', 'a']), false);
+  assert.match(takeErrors(), /first run "crm resource switchover postgresql"/);
+  assert.equal(hosts.cib, cib);
 });

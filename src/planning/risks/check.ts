@@ -24,6 +24,7 @@ import { listEscapedStates } from './effective-state.ts';
 import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
 import type { Outlook } from './new-findings.ts';
+import { listPrimaryRestarts } from './primary-restarts.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
@@ -45,7 +46,11 @@ export function judgeChange(
   { steps = [], interruptions, fencedNodes = [], outlook }: Circumstances,
 ): { readonly risks: readonly Risk[]; readonly warnings: readonly Flaw[] } {
   let warnings: readonly Flaw[] = [];
-  const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
+  const risks = [
+    ...listPrimaryRestarts(input, steps),
+    ...listGrants(input, changed, steps),
+    ...listDistantStops(input, steps),
+  ];
   for (const node of fencedNodes)
     if (!steps.some(({ verb, subject }) => (verb === 'fence' || verb === 'confirm') && subject === node))
       risks.push({
