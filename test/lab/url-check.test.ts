@@ -150,8 +150,9 @@ testWithRemotes(
       (await cluster.findNodeOf('address')) === 'node1' ? ['node1', 'node2'] : ['node2', 'node1'];
 
     for (const [fault, begin, end] of [
-      ['errs', 'touch /run/shop-errs', 'rm /run/shop-errs'],
+      // This comes first: a timeout soon after another move counts as an overload, which keeps the address for up to a minute.
       ['is frozen', 'systemctl kill --signal=STOP shop', 'systemctl kill --signal=CONT shop'],
+      ['errs', 'touch /run/shop-errs', 'rm /run/shop-errs'],
       ['is killed', 'systemctl kill --signal=KILL shop', 'true'],
     ]) {
       await cluster.check(context, `the address leaves a program that ${fault}`, async () => {
