@@ -20,6 +20,8 @@ const EXCEPTED_CLASSES: Readonly<Record<string, string>> = {
 
 /** Excepted cases that have no class. */
 const EXCEPTED_CASES: Readonly<Record<string, string>> = {
+  'large-030':
+    'Pacemaker keeps the monitors after blocked starts in its graph, and its own simulation fails on them',
   'medium-289':
     'upstream-lists: web3 gets the score 100 of one of the three colocations of its group three times',
 };
