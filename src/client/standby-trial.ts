@@ -107,17 +107,6 @@ export async function readReport(
   return JSON.parse((entry && attribute(entry, 'value')) || '{}');
 }
 
-/** The databases among these resources that have a primary. */
-export const listRunningDatabases = (status: ClusterStatus, ids: readonly string[]) =>
-  listDatabases(status).flatMap(({ id, server, instances }) => {
-    const instance = instances.find(({ role }) => role === 'Promoted');
-    const primary = instance?.activeOn[0]?.name;
-    const isNamed = ids.includes(id) || ids.includes(server);
-    return isNamed && instance !== undefined && primary !== undefined
-      ? { id, server, primary, instance }
-      : [];
-  });
-
 export const describeSettingErrors = ({ id, primary }: RunningDatabase, errors: readonly string[]): string =>
   [`${id} was not restarted, because the settings on ${primary} have an error`, ...errors].join(': ');
 

@@ -2,17 +2,13 @@
 
 import { inspectNodes } from '../client/inspections.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
-import {
-  checkReportedSettings,
-  checkReportedTables,
-  listRunningDatabases,
-  runTrial,
-} from '../client/standby-trial.ts';
+import { checkReportedSettings, checkReportedTables, runTrial } from '../client/standby-trial.ts';
 import { writeChange } from '../client/write-change.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
+import { listRunningDatabases } from '../core/health/running-databases.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';

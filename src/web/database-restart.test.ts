@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { startServer } from '../../test/support/clusters/simulated-server.ts';
-import { listRunningDatabases } from '../client/standby-trial.ts';
 import { listRestartRequests } from '../core/cib/restart-request.ts';
+import { listRunningDatabases } from '../core/health/running-databases.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { createCib } from '../playground/example.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';

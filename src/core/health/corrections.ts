@@ -16,7 +16,7 @@ export type Correction =
   /** A statement in crm syntax. */
   | { readonly kind: 'update'; readonly update: string };
 
-/** The two fields of a problem. A finder gets both from one call, so that a button does what the printed command does. */
+/** The two fields of a problem. A finder gets both from one call, so that the button and the printed command make the same change. */
 export interface Offer {
   readonly command: string;
   readonly correction?: Correction | undefined;

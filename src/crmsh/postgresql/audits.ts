@@ -1,8 +1,9 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
 import { isIP } from 'node:net';
-import { listRunningDatabases, type RunningDatabase } from '../../client/standby-trial.ts';
+import type { RunningDatabase } from '../../client/standby-trial.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
+import { listRunningDatabases } from '../../core/health/running-databases.ts';
 import { AGENT } from '../../core/postgresql/attributes.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';

@@ -1,9 +1,10 @@
 /** `crm service set`: writes settings of PostgreSQL to the CIB, and waits for the answers of the agents. */
 import type { ProcedureClient } from '../../client/procedure.ts';
-import { listRunningDatabases, readReport, runTrial } from '../../client/standby-trial.ts';
+import { readReport, runTrial } from '../../client/standby-trial.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { listDatabases } from '../../core/health/postgresql.ts';
+import { listRunningDatabases } from '../../core/health/running-databases.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
 import {
   findNameProblem,

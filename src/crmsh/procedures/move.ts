@@ -1,7 +1,7 @@
 /** `resource switchover` and `node drain`. */
 
 import { type ProcedureClient, runProcedure } from '../../client/procedure.ts';
-import { listRunningDatabases } from '../../client/standby-trial.ts';
+import { listRunningDatabases } from '../../core/health/running-databases.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { createSlotRenewal } from '../../planning/procedures/logical-slots.ts';

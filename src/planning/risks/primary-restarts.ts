@@ -1,7 +1,7 @@
 /** The restart of one copy of a database, on the node of its primary. */
 
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listRunningDatabases } from '../../core/health/running-databases.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -13,13 +13,10 @@ export function listPrimaryRestarts(input: ScheduleInput, steps: readonly Step[]
   return steps.flatMap(({ verb, subject, node }): readonly Risk[] => {
     if (verb !== 'restart' || node === undefined) return [];
 
-    const database = listDatabases(readClusterStatus(input)).find(({ id, server }) =>
-      [id, server].includes(stripInstanceNumber(subject)),
-    );
-    const primary = database?.instances.find(({ role }) => role === 'Promoted')?.activeOn[0]?.name;
-    if (database === undefined || primary !== resolveNodeNameInCib(input.cib, node)) return [];
+    const [database] = listRunningDatabases(readClusterStatus(input), [stripInstanceNumber(subject)]);
+    if (database === undefined || database.primary !== resolveNodeNameInCib(input.cib, node)) return [];
 
-    const { id } = database;
+    const { id, primary } = database;
     const message = `a restart on ${primary} would move the primary of ${id} without the checks of a switchover; first run "crm resource switchover ${id}", or restart all copies`;
     return [{ kind: 'harm', object: id, message, isRefused: true }];
   });

@@ -33,7 +33,7 @@ test('value++ and value+=N count up to INFINITY; other texts replace the value',
   assert.equal(valueAfter('4', 'value--'), 'value--');
 });
 
-test('an amount is added within the limits of a score, whatever the value of the update is', () => {
+test('an amount is added within the limits of a score, and the value of the update is ignored', () => {
   const add = (before: string, amount: number) =>
     update(update(EMPTY, { value: before }).table, { value: '7', amount }).changes[0].value;
   assert.equal(add('4', -6), '-2');

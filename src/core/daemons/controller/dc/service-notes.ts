@@ -47,18 +47,20 @@ export function noteDeletedCrashes(
   before: XmlElement | undefined,
   changes: readonly CibChange[],
 ): void {
-  const { probations, dc } = readServiceNotes(turn.state.cib);
-  const hasOwnNotes = dc === turn.env.node.name;
   const deletions = changes
     // Only the deletion of a history or of a failure names a resource.
     .filter(change => 'resource' in change)
     // The services of a fenced node are down anyway, and their failover must not wait.
-    .filter(({ node }) => !hasLeft(turn, node))
-    // Under a new DC, a merge of CIBs or a join can replace an outdated history, which is no cleanup. After its join, a node's history is current.
-    .filter(({ node }) => hasOwnNotes || hasJoined(turn.state, nodeName(node)));
+    .filter(({ node }) => !hasLeft(turn, node));
+  if (deletions.length === 0) return;
+
+  // Under a new DC, a merge of CIBs or a join can replace an outdated history, which is no cleanup. After its join, a node's history is current.
+  const { probations, dc } = readServiceNotes(turn.state.cib);
+  const hasOwnNotes = dc === turn.env.node.name;
+  const cleanups = deletions.filter(({ node }) => hasOwnNotes || hasJoined(turn.state, nodeName(node)));
 
   // The notes already have a crash whose run has a probation.
-  const crashes = deletions.flatMap(({ node, resource }) => {
+  const crashes = cleanups.flatMap(({ node, resource }) => {
     const history = findHistoryElement(findNodeState(before, node))?.children.find(
       xml => idOf(xml) === resource,
     );
