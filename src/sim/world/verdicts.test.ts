@@ -13,8 +13,8 @@ import {
   Verdicts,
 } from './verdicts.ts';
 
-const manual = ['checkers', 'safety-rules']
-  .map(page => readFileSync(new URL(`../../../docs/internals/${page}.md`, import.meta.url), 'utf8'))
+const manual = ['checkers.md', 'safety-rules.md']
+  .map(page => readFileSync(new URL(`../../../docs/internals/${page}`, import.meta.url), 'utf8'))
   .join('\n');
 
 /** The first two columns of the table in a section. */
