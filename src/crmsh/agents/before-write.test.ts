@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { createTestSession } from '../../../test/support/hosts/test-session.ts';
+import { encodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { applyChange } from '../../planning/change.ts';
 import { listRejections } from './before-write.ts';
@@ -151,4 +152,20 @@ for (const [title, here, onNode2, expected] of [
 test('this host does not judge a new route in a CIB file', async context => {
   const { createShell, takeErrors } = openCluster(context, { runCommand: async () => NO_DEVICE });
   assert.ok(await createShell('primitive net Route params device=eht0').executeLine('apply -'), takeErrors());
+});
+
+test('check-frequency never runs no agent, and still refuses a harm on a host', async () => {
+  const harms = [{ resource: 'shop', text: 'shop.service is enabled' }];
+  const request = async () => ({ ok: true, output: encodeTaskAnswer({ kind: 'inspected', harms }) });
+  const { session } = createTestSession(async () => assert.fail('a command has run'), {
+    connect: async () => ({ request, onNotification() {}, onClose() {}, close() {} }),
+  });
+  session.options.checkFrequency = 'never';
+  const { cib: before, now } = startOnPaper(`${CLUSTER} cluster-infrastructure=corosync`, Date.now());
+  const update = 'primitive shop systemd:shop\nprimitive net ocf:heartbeat:Route params device=eht0';
+  const { cib: after } = applyChange(before, { update }, now);
+
+  assert.deepEqual(await listRejections(session, { before, after }), [
+    { kind: 'harm', object: 'shop', message: 'node1: shop.service is enabled', isRefused: true },
+  ]);
 });

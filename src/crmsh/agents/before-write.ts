@@ -17,12 +17,15 @@ export async function listRejections(
   { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
 ): Promise<readonly Risk[]> {
   // The copy for `--plan` runs no programs.
-  if (session.options.checkFrequency === 'never' || session.options.plan) return [];
+  if (session.options.plan) return [];
   const { primitives, stops, inspections, alerts } = listAgentChanges({ cib: before, ...hostTime() }, after);
   for (const { id, path } of alerts)
     if (!isProgram(path)) session.warn(`${id}: ${describeMissingAlertAgent(path)}`);
 
   const harms = await inspectHosts(session, after, inspections);
+  // The setting spares the agents. It can come from an old crm.conf, so it must not hide a harm.
+  if (session.options.checkFrequency === 'never') return harms;
+
   return [
     ...harms,
     ...(await checkChangedServices(session, after, primitives, harms)),

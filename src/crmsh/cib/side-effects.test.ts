@@ -62,3 +62,12 @@ test('on a terminal, such a command needs a confirmation', async context => {
   }
   assert.equal((await run('resource stop web')).ok, true);
 });
+
+test('check-frequency never hides no interruption', async context => {
+  const { createShell, takeErrors, file } = createBench(context);
+  writeFileSync(file, formatXml(startOnPaper(CLUSTER, Date.now()).cib));
+  const shell = createShell();
+  assert.ok(await shell.executeLine('options check-frequency never'));
+  assert.ok(await shell.executeLine('resource stop data'));
+  assert.match(takeErrors(), /WARNING: this stops web/);
+});

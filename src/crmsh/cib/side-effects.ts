@@ -12,7 +12,7 @@ import type { Session } from '../session/session.ts';
 
 /** The copy for `--plan` and a shadow CIB run no services. */
 const isExempt = ({ options, environment }: Session): boolean =>
-  options.plan === true || options.checkFrequency === 'never' || Boolean(environment.CIB_shadow);
+  options.plan === true || Boolean(environment.CIB_shadow);
 
 interface Change {
   readonly before: XmlElement;

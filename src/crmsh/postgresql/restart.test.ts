@@ -168,7 +168,7 @@ test("the shell changes nothing for a restart on the primary's node", async () =
   const hosts = new DatabaseHosts();
   const { cib } = hosts;
   const { session, takeErrors } = hosts.createSession();
-  Object.assign(session.options, { force: false, checkFrequency: 'always' });
+  session.options.force = false;
   assert.equal(await restartResources(session, ['postgresql', 'a']), false);
   assert.match(takeErrors(), /first run "crm resource switchover postgresql"/);
   assert.equal(hosts.cib, cib);
