@@ -121,7 +121,7 @@ test('the audit of running servers', REQUIRES_POSTGRESQL, async context => {
 
 test('a former primary names the slot that holds back VACUUM', REQUIRES_POSTGRESQL, async context => {
   const site = await createSite(context, ['a', 'b'], site => {
-    site.settings = 'wal_level = logical\nhot_standby_feedback = on';
+    site.settings = 'wal_level = logical\nhot_standby_feedback = on\nmax_prepared_transactions = 1';
   });
   const [a, b] = site.hosts as Hosts;
   const createSlot = (host: Host) =>
@@ -129,14 +129,17 @@ test('a former primary names the slot that holds back VACUUM', REQUIRES_POSTGRES
   const readSlots = () => a.attributes.get('db-wal-slots');
   createSlot(a);
   await site.monitorUntil(() => readSlots() === 'held: feed');
+  // From version 16 on, the slot would become invalid if the new primary pruned the catalog before the first feedback.
+  a.sql("BEGIN; PREPARE TRANSACTION 'against pruning'");
   await a.perform('demote');
   assert.equal(readSlots(), undefined, 'a restart can promote it again');
   await site.promote(b);
-  createSlot(b);
   await site.monitorUntil(() =>
-    /^left: its inactive slot feed holds back WAL on this disk and VACUUM/.test(readSlots() ?? ''),
+    /^left: .*its inactive slot feed holds back WAL on this disk and VACUUM/.test(readSlots() ?? ''),
   );
   a.sql(/"(SELECT .*)"/.exec(readSlots())[1]);
+  b.sql("ROLLBACK PREPARED 'against pruning'");
+  createSlot(b);
   await site.monitorUntil(() => readSlots() === undefined);
 });
 
