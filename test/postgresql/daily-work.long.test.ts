@@ -119,6 +119,9 @@ test('the audit of running servers', REQUIRES_POSTGRESQL, async context => {
   });
 });
 
+const HAS_FEEDBACK = `SELECT coalesce(backend_xmin, catalog_xmin) IS NOT NULL
+  FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid`;
+
 test('a former primary names the slot that holds back VACUUM', REQUIRES_POSTGRESQL, async context => {
   const site = await createSite(context, ['a', 'b'], site => {
     site.settings = 'wal_level = logical\nhot_standby_feedback = on\nmax_prepared_transactions = 1';
@@ -134,12 +137,14 @@ test('a former primary names the slot that holds back VACUUM', REQUIRES_POSTGRES
   await a.perform('demote');
   assert.equal(readSlots(), undefined, 'a restart can promote it again');
   await site.promote(b);
+  await site.monitorUntil(() => b.sql(HAS_FEEDBACK) === 't');
+  b.sql("ROLLBACK PREPARED 'against pruning'");
+
+  createSlot(b);
   await site.monitorUntil(() =>
-    /^left: .*its inactive slot feed holds back WAL on this disk and VACUUM/.test(readSlots() ?? ''),
+    /^left: its inactive slot feed holds back WAL on this disk and VACUUM/.test(readSlots() ?? ''),
   );
   a.sql(/"(SELECT .*)"/.exec(readSlots())[1]);
-  b.sql("ROLLBACK PREPARED 'against pruning'");
-  createSlot(b);
   await site.monitorUntil(() => readSlots() === undefined);
 });
 
