@@ -181,6 +181,13 @@ export const PRIMITIVE_OPTIONS = [
     help: 'Absolute paths, separated by spaces, such as /etc/shop. The check of a node compares them with those of the active node.',
   },
   {
+    name: 'storage',
+    type: 'choice',
+    values: ['external'],
+    summary: 'Declares that no files must follow the service to another node',
+    help: 'Without it, a unit that can move is refused if its StateDirectory= is on no disk of the cluster. Set it if all nodes see the same files, as on a filer, or if the files of a node may stay behind.',
+  },
+  {
     name: 'container-attribute-target',
     type: 'choice',
     values: ['container', 'host'],
@@ -308,5 +315,12 @@ export const CLONE_OPTIONS = [
     default: '1',
     appliesTo: 'clone',
     summary: 'Maximum number of promoted instances on a node',
+  },
+  {
+    name: 'may-lose',
+    type: 'text',
+    appliesTo: 'clone',
+    summary: 'Logical slots of PostgreSQL that may stay behind when the primary moves',
+    help: 'Their names, separated by spaces or commas. It is the option --may-lose for each command. The consumer of such a slot misses changes after each move.',
   },
 ] as const satisfies readonly OptionDefinition[];
