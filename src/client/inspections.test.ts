@@ -114,5 +114,5 @@ for (const [title, ofN1, ofN2, bySsh, expected] of [
     const risks = await inspectNodes(client, inspect(SHOP));
 
     assert.match(risks.map(({ message }) => message).join('\n'), expected);
-    assert.ok(risks.every(({ isRefused }) => isRefused));
+    assert.ok(risks.every(({ verdict }) => verdict === 'refused'));
   });

@@ -7,7 +7,7 @@ import { type Candidate, type FoundHarm, MAX_CANDIDATES } from '../core/messages
 import { decodeTaskAnswer } from '../core/messages/node-tasks.ts';
 import { nodeName } from '../core/model/names.ts';
 import type { Inspection } from '../planning/agents/candidates.ts';
-import type { Risk } from '../planning/risks/risk.ts';
+import { createFinding, type Finding } from '../planning/risks/finding.ts';
 
 export interface InspectionClient {
   readonly request: (request: ClientRequest) => Promise<ClientReply>;
@@ -77,7 +77,7 @@ async function inspectNode(client: InspectionClient, inspection: Inspection): Pr
 export async function inspectNodes(
   client: InspectionClient,
   inspections: readonly Inspection[],
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   const results = await Promise.all(
     inspections.map(async inspection =>
       (await inspectNode(client, inspection)).map(harm => ({ ...harm, node: inspection.node })),
@@ -86,6 +86,6 @@ export async function inspectNodes(
 
   return [...Map.groupBy(results.flat(), ({ text }) => text)].map(([text, same]) => {
     const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNames).join(', ');
-    return { kind: 'harm', object: same[0]?.resource ?? '', message: `${nodes}: ${text}`, isRefused: true };
+    return createFinding('host-harm', { object: same[0]?.resource ?? '', message: `${nodes}: ${text}` });
   });
 }

@@ -25,8 +25,9 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -c, --cib NAME       use the shadow CIB NAME
   -H, --host FOLDER    connect to the node whose files are in FOLDER, or to one of several nodes there
   -D, --display TYPE   style of the printed configuration: plain, color, color-always or uppercase
-  -F, --force          skip confirmations, and override warnings and refusals
-  -n, --no             answer all confirmations with no
+  -y, --yes            answer all questions with yes
+  -n, --no             answer all questions with no
+  -F, --force          override refusals and errors, and answer all questions with yes
   -p, --plan           show what the command would start, stop and move, and change nothing
       --token TOKEN    commit the change only if --plan would still print this token; both can also end a command
   -w, --wait           after each change, wait until the cluster has no pending actions
@@ -44,6 +45,7 @@ const OPTIONS = {
   host: { type: 'string', short: 'H' },
   display: { type: 'string', short: 'D' },
   force: { type: 'boolean', short: 'F' },
+  yes: { type: 'boolean', short: 'y' },
   no: { type: 'boolean', short: 'n' },
   plan: { type: 'boolean', short: 'p' },
   token: { type: 'string' },
@@ -103,7 +105,7 @@ function parseShellOptions(args: string[]) {
 
 /** Applies an option that is a setting of the shell. Returns an error message for an invalid value. */
 function applyOption(options: ShellOptions, name: keyof typeof OPTIONS, value = ''): string | undefined {
-  if (name === 'force' || name === 'plan' || name === 'wait') options[name] = true;
+  if (name === 'force' || name === 'yes' || name === 'plan' || name === 'wait') options[name] = true;
   else if (name === 'no') options.answerNo = true;
   else if (name === 'history') options.historySource = value;
   else if (name === 'display') {

@@ -14,7 +14,7 @@ import {
   VIP,
 } from '../../test/support/hosts/script-hosts.ts';
 import { listRejections } from '../crmsh/agents/before-write.ts';
-import { listRefusals } from '../planning/risks/risk.ts';
+import { selectRefusals } from '../planning/risks/finding.ts';
 
 /** The cluster does not answer here, so the shell inspects the hosts by ssh. */
 async function listRefusalsOf(context, host, before: string, update: string) {
@@ -22,7 +22,7 @@ async function listRefusalsOf(context, host, before: string, update: string) {
   session.request = async () => ({ ok: false, refusal: 'unsupported', message: 'no inspection' });
   const { cib } = start(before);
   const risks = await listRejections(session, { before: cib, after: load(cib, update) });
-  const refusals = listRefusals(risks).map(({ message }) => message);
+  const refusals = selectRefusals(risks).map(({ message }) => message);
   return { refusals: refusals.join('\n'), warnings: takeErrors(), commands };
 }
 

@@ -13,7 +13,7 @@ import type { Primitive } from '../planning/agents/primitives.ts';
 import { judgeStop, type UnitStop } from '../planning/agents/short-stops.ts';
 import type { ChangeProblem } from '../planning/change.ts';
 import type { Plan } from '../planning/plan.ts';
-import type { Risk } from '../planning/risks/risk.ts';
+import { createFinding, type Finding } from '../planning/risks/finding.ts';
 import type { Agents } from './services.ts';
 
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
@@ -21,7 +21,7 @@ export async function checkAgents(
   agents: Agents,
   { primitives, stops, alerts }: AgentChanges,
   localNode?: string,
-): Promise<Pick<Plan, 'risks' | 'warnings'>> {
+): Promise<{ readonly risks: readonly Finding[] } & Pick<Plan, 'warnings'>> {
   const arePrograms = await Promise.all(alerts.map(({ path }) => agents.isProgram(path)));
   const problems: ChangeProblem[] = alerts
     .filter((_, i) => !arePrograms[i])
@@ -33,18 +33,19 @@ export async function checkAgents(
     checks.set(name, check);
     return check;
   };
-  const outages: Risk[] = [];
+  const outages: Finding[] = [];
   for (const { primitive, old, isActive } of primitives) {
     const { id: object } = primitive;
     const known = old === undefined ? [] : (await getCheck(old)).describe(old);
     const { isMissing, describe } = await getCheck(primitive);
     for (const message of describe(primitive).filter(text => !known.includes(text))) {
       if (isMissing && isActive)
-        outages.push({
-          kind: 'rejection',
-          object,
-          message: `${object} is running, and stays down: ${message}`,
-        });
+        outages.push(
+          createFinding('broken-agent', {
+            object,
+            message: `${object} is running, and stays down: ${message}`,
+          }),
+        );
       else problems.push({ object, message });
     }
   }
@@ -68,8 +69,8 @@ async function listShortStops(
   agents: Agents,
   stops: readonly UnitStop[],
   host = 'this host',
-): Promise<readonly Risk[]> {
-  const risks: Risk[] = [];
+): Promise<readonly Finding[]> {
+  const risks: Finding[] = [];
   for (const stop of stops) {
     const limits = await agents.readUnitLimits(stop.unit);
     if (limits !== undefined) risks.push(...judgeStop(stop, [{ host, limits }]));
@@ -113,7 +114,7 @@ async function validate(
   agents: Agents,
   change: ChangedPrimitive,
   localNode: string | undefined,
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   const { primitive, old, activeNode, firstStart } = change;
   // The values of the primitive itself come last.
   const run = ({ id, agent, values }: Primitive) =>

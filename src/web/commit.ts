@@ -20,6 +20,7 @@ import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
+import { toRisks } from '../planning/risks/finding.ts';
 import { listRefusals } from '../planning/risks/risk.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
 import {
@@ -60,7 +61,7 @@ export async function completePlan(
     ? await checkAgents(caller.agents, agents, (await caller.cluster.readLocalNode())?.name)
     : { risks: [], warnings: [] };
   const harms = await inspectNodes(createWebClient(caller), agents.inspections);
-  const risks = [...harms, ...found.risks, ...plan.risks];
+  const risks = [...toRisks([...harms, ...found.risks]), ...plan.risks];
   return { ...plan, risks, warnings: [...found.warnings, ...plan.warnings] };
 }
 

@@ -72,12 +72,12 @@ for (const need of ['a standby', 'a shutdown'])
 
 test('a change that needs a blocked stop has the fencing among its risks', () => {
   const list = cib =>
-    judgeChange({ cib: BLOCKED, now }, cib, { interruptions: [] }).risks.map(({ message }) => message);
+    judgeChange({ cib: BLOCKED, now }, cib, { interruptions: [] }).map(({ message }) => message);
   assert.deepEqual(list(BLOCKED), []);
   assert.match(list(NEEDS['a standby'](BLOCKED)).join(), /if it fails again, a is fenced/);
   const needed = NEEDS['a standby'](BLOCKED);
   const unrelated = load(needed, define('new'));
-  assert.deepEqual(judgeChange({ cib: needed, now }, unrelated, { interruptions: [] }).risks, []);
+  assert.deepEqual(judgeChange({ cib: needed, now }, unrelated, { interruptions: [] }), []);
 });
 
 for (const [title, cib] of [

@@ -2,7 +2,7 @@
 
 import type { XmlElement } from '../../core/xml/element.ts';
 import { describeMissingAlertAgent, listAgentChanges } from '../../planning/agents/changed-agents.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import type { Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
 import { isProgram } from '../../system/program-file.ts';
 import type { Session } from '../session/session.ts';
@@ -15,7 +15,7 @@ import { validateChanges } from './validations.ts';
 export async function listRejections(
   session: Session,
   { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   // The copy for `--plan` runs no programs.
   if (session.options.plan) return [];
   const { primitives, stops, inspections, alerts } = listAgentChanges({ cib: before, ...hostTime() }, after);

@@ -15,7 +15,7 @@ import { Inquiry } from '../../node-check/inquiry.ts';
 import { listServices, listStorageFolders } from '../../node-check/services.ts';
 import { readUnits } from '../../node-check/units.ts';
 import type { ChangedPrimitive } from '../../planning/agents/changed-agents.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import { createFinding, type Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { findRemoteHosts, printFindings } from '../hosts/node-hosts.ts';
@@ -26,8 +26,8 @@ export async function checkChangedServices(
   session: Session,
   cib: XmlElement,
   all: readonly ChangedPrimitive[],
-  harms: readonly Risk[],
-): Promise<readonly Risk[]> {
+  harms: readonly Finding[],
+): Promise<readonly Finding[]> {
   const changes = all.filter(
     ({ primitive, old }) =>
       !isDeepStrictEqual([primitive.agent, primitive.values], [old?.agent, old?.values]),
@@ -81,12 +81,12 @@ function judgeTrials(
   session: Session,
   id: string,
   trials: readonly Trial[],
-  harms: readonly Risk[],
-): readonly Risk[] {
+  harms: readonly Finding[],
+): readonly Finding[] {
   const toChecked = ({ node, facts }: Trial) => ({ name: node.name, facts, check: { time: 0 } });
   const model = trials.find(({ facts }) => facts.length > 0);
   const worksElsewhere = trials.some(({ outcome }) => outcome === PASSED);
-  const risks: Risk[] = [];
+  const risks: Finding[] = [];
   const lines = trials.flatMap(trial => {
     const { node, service, state, outcome } = trial;
     const findings = [
@@ -99,7 +99,7 @@ function judgeTrials(
     const isHarmless = state?.kind === 'missing' || service.resource.flags.fenceDevice;
     if (reason !== undefined && !isHarmless) {
       const message = `${id} may fail its probe and its stop on ${node.name}, which gets that node fenced: ${reason}`;
-      risks.push({ kind: 'rejection', object: id, message });
+      risks.push(createFinding('broken-agent', { object: id, message }));
     } else if (reason !== undefined && service.mayRunHere) findings.push(describeObstacle(id, reason));
     return findings.map(finding => ({ ...finding, node, resource: id }));
   });

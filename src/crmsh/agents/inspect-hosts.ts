@@ -8,7 +8,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { pause } from '../../node-check/check-node.ts';
 import { inspectHost } from '../../node-check/harms.ts';
 import type { Inspection } from '../../planning/agents/candidates.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import type { Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { findRemoteHosts } from '../hosts/node-hosts.ts';
@@ -18,7 +18,7 @@ export async function inspectHosts(
   session: Session,
   cib: XmlElement,
   inspections: readonly Inspection[],
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   if (session.usesCibFile) return [];
 
   let hosts: Promise<readonly ClusterHost[]> | undefined;

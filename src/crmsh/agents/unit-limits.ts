@@ -10,7 +10,7 @@ import { readUnit } from '../../node-check/host-lookups.ts';
 import { Inquiry } from '../../node-check/inquiry.ts';
 import { findUnitName } from '../../node-check/units.ts';
 import { type HostLimits, judgeStop, type UnitStop } from '../../planning/agents/short-stops.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import type { Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
 import { readUnitLimits } from '../../system/systemd/unit-limits.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
@@ -68,7 +68,7 @@ export async function listShortStops(
   session: Session,
   cib: XmlElement,
   stops: readonly UnitStop[],
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   const risks = stops.map(async stop => judgeStop(stop, await requestUnitLimits(session, cib, stop.unit)));
   return (await Promise.all(risks)).flat();
 }

@@ -8,7 +8,7 @@ import {
   createRejection,
   selectValidations,
 } from '../../planning/agents/changed-agents.ts';
-import type { Risk } from '../../planning/risks/risk.ts';
+import type { Finding } from '../../planning/risks/finding.ts';
 import type { HostResult } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
@@ -27,13 +27,13 @@ type Verdict =
 export async function validateChanges(
   validation: Validation,
   primitives: readonly ChangedPrimitive[],
-): Promise<readonly Risk[]> {
+): Promise<readonly Finding[]> {
   const { session } = validation;
   // The host that edits a CIB file need not be one of its nodes.
   const testable = primitives.filter(({ old }) => old !== undefined || !session.usesCibFile);
   const changes = selectValidations(testable, { isRoot: process.getuid?.() === 0 });
 
-  const rejections: Risk[] = [];
+  const rejections: Finding[] = [];
   for (const [node, ofNode] of Map.groupBy(changes, change => change.activeNode ?? change.firstStart?.node)) {
     let host = await findHost(session, node);
     for (const change of ofNode) {
@@ -56,7 +56,10 @@ async function findHost(session: Session, node: string | undefined): Promise<Clu
 }
 
 /** This host stands in for a node that has not answered. It can lack a file of that node, so its rejection refuses nothing. */
-async function validateInstead(validation: Validation, change: ChangedPrimitive): Promise<readonly Risk[]> {
+async function validateInstead(
+  validation: Validation,
+  change: ChangedPrimitive,
+): Promise<readonly Finding[]> {
   if (change.firstStart?.isPortable === false) return [];
   const verdict = await validateOn(validation, THIS_HOST, change);
   return verdict.kind === 'rejected' ? [createRejection(change, verdict.output)] : [];

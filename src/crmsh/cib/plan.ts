@@ -12,6 +12,7 @@ import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { child } from '../../core/xml/element.ts';
 import { createWrite } from '../../planning/change.ts';
 import { createPlan, type Plan } from '../../planning/plan.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
 import { listRejections } from '../agents/before-write.ts';
@@ -41,7 +42,7 @@ export async function planCommand(
   for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
   if (plan.problems.length > 0) return false;
   const rejections = await listRejections(session, { before: cib, after: changed });
-  const risks = [...rejections, ...plan.risks];
+  const risks = [...toRisks(rejections), ...plan.risks];
   if (!passesRefusals(session, risks)) return false;
   await printWarnings(session, { before: cib, after: changed });
   warnOfRisks(session, risks, { isFromText });

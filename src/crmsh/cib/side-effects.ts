@@ -4,6 +4,7 @@ import { formatList } from '../../core/base/text.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import type { Plan } from '../../planning/plan.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
 import { listRefusals, type Risk } from '../../planning/risks/risk.ts';
 import type { Step } from '../../planning/steps.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -59,7 +60,7 @@ async function findRisks(session: Session, change: Change): Promise<Pick<Plan, '
   const rejections =
     isSame('resources') && isSame('op_defaults') && isSame('alerts')
       ? []
-      : await (await import('../agents/before-write.ts')).listRejections(session, change);
+      : toRisks(await (await import('../agents/before-write.ts')).listRejections(session, change));
   if (isExempt(session)) return { risks: rejections, interruptions: [] };
 
   const { findSideEffects } = await import('../../planning/side-effects.ts');

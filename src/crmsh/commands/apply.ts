@@ -19,6 +19,7 @@ import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
 import type { DeclaredFile } from '../../planning/apply/read-file.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { createFailedPlan, type Plan, type PlanOptions } from '../../planning/plan.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { hostTime } from '../../system/clock.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
@@ -117,7 +118,7 @@ async function prepare(
   if (problems.length > 0) return { ...application, plan: createFailedPlan(input.cib, problems) };
   const change = { before: input.cib, after: cib };
   await checkChangedAgents(session, change, 'warning');
-  const risks = [...(await listRejections(session, change)), ...plan.risks];
+  const risks = [...toRisks(await listRejections(session, change)), ...plan.risks];
   return { ...application, plan: { ...plan, risks }, stops: session.usesCibFile ? undefined : stops };
 }
 

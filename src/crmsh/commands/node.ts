@@ -7,6 +7,7 @@ import type { FencerRequest } from '../../core/messages/client.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { judgeConfirmation } from '../../planning/risks/confirmations.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes } from '../cib/list-ids.ts';
 import { passesRefusals } from '../cib/side-effects.ts';
@@ -159,7 +160,8 @@ export const NODE_LEVEL: Level = {
         const node = words.slice(1).find(word => !word.startsWith('-'));
         if (node === undefined) return session.error('usage: clearstate NODE');
         const cib = await session.queryCib();
-        if (cib === undefined || !passesRefusals(session, [judgeConfirmation(cib, node)])) return false;
+        if (cib === undefined || !passesRefusals(session, toRisks([judgeConfirmation(cib, node)])))
+          return false;
         if (!(await session.confirm(`Data can be lost if ${node} is still running. Is it down`))) {
           return session.error(`node ${node} was not confirmed as down; "crm -F" skips the confirmation`);
         }

@@ -1,5 +1,6 @@
 import { isAddress } from '../../core/health/addresses.ts';
 import { listInspections } from '../../planning/agents/candidates.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
 import { findSideEffects } from '../../planning/side-effects.ts';
 import { hostTime } from '../../system/clock.ts';
 import { inspectHosts } from '../agents/inspect-hosts.ts';
@@ -17,7 +18,7 @@ async function checkDraft(session: Session): Promise<boolean> {
   const input = { cib: draft.original, ...hostTime() };
   const inspections = listInspections(input, draft.cib, isAddress);
   const harms = await inspectHosts(session, draft.cib, inspections);
-  return passesRefusals(session, [...harms, ...findSideEffects(input, draft.cib, []).risks]);
+  return passesRefusals(session, [...toRisks(harms), ...findSideEffects(input, draft.cib, []).risks]);
 }
 
 /** Adds the resources of a set-up. Without `commits`, only checks the text: a set-up does that before it changes a host. */

@@ -31,6 +31,8 @@ export interface ShellIo {
 
 export interface ShellOptions {
   force: boolean;
+  /** Answers each question with yes. Unlike `force`, it overrides no refusal. */
+  yes?: boolean;
   wait: boolean;
   display: Display;
   sortElements: boolean;
@@ -199,9 +201,9 @@ export class Session {
     return reply.ok && reply.output !== undefined ? attribute(reply.output, 'node') : this.localNode;
   }
 
-  /** Asks the user a yes-or-no question. Without a terminal the answer is yes with `--force`, otherwise no. */
+  /** Asks the user a yes-or-no question. Without a terminal the answer is yes with `--yes` or `--force`, otherwise no. */
   async confirm(question: string): Promise<boolean> {
-    if (this.options.force) return true;
+    if (this.options.yes || this.options.force) return true;
     if (this.options.answerNo || this.promptUser === undefined) return false;
     for (;;) {
       const answer = (await this.promptUser(`${question} (y/n)? `)).trim().toLowerCase();

@@ -67,16 +67,16 @@ export async function runWithAnswers(
   yes: boolean | undefined,
   command: () => Promise<boolean>,
 ): Promise<boolean> {
-  const { force } = session.options;
-  session.options.force ||= yes === true;
+  const earlier = session.options.yes === true;
+  session.options.yes = earlier || yes === true;
   try {
     return await command();
   } finally {
-    session.options.force = force;
+    session.options.yes = earlier;
   }
 }
 
-/** An unset variable in a script leaves an empty word. `isForced` is read before `--yes` confirms all questions. */
+/** An unset variable in a script leaves an empty word. */
 function parseSetup<T extends typeof FORCE & ParseArgsOptionsConfig>(
   session: Session,
   words: readonly string[],

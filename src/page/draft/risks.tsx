@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
-import { dropIntended, listRefusals } from '../../planning/risks/risk.ts';
+import { isReleasedBy, listRefusals } from '../../planning/risks/risk.ts';
 import type { Draft } from '../data/draft.ts';
 import { Sheet } from '../parts/controls.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
@@ -14,7 +14,9 @@ const MAX_SHOWN = 20;
 /** The risks other than interruptions, which the forecast does not show. */
 export function listDangers({ origin }: Draft, plan: Plan | undefined): readonly string[] {
   if (plan === undefined) return [];
-  const risks = dropIntended(plan.risks, origin?.steps ?? []).filter(({ kind }) => kind !== 'interruption');
+  const risks = plan.risks
+    .filter(({ kind }) => kind !== 'interruption')
+    .filter(({ kind, object }) => kind !== 'operator-state' || !isReleasedBy(origin?.steps ?? [], object));
   return [...new Set([...(origin?.warnings ?? []), ...risks.map(({ message }) => message)])];
 }
 

@@ -6,7 +6,7 @@ import { hideInOutput } from '../../core/model/secrets.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
-import type { Risk } from '../risks/risk.ts';
+import { createFinding, type Finding } from '../risks/finding.ts';
 import { type Inspection, listInspections } from './candidates.ts';
 import { type FirstStart, findFirstStarts } from './first-start.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
@@ -113,12 +113,15 @@ export function createRejection(
   { primitive: { id, values }, old }: ChangedPrimitive,
   output: string,
   node?: string,
-): Risk {
+): Finding {
   const agent = node === undefined ? 'its agent' : `on ${node}, its agent`;
   const danger =
     old === undefined
       ? `is new, and may fail to start and to stop, which gets its node fenced: ${agent} rejects the parameters`
       : `is running, and may not start again: ${agent} rejects the new parameters`;
   const message = `${id} ${danger}:\n${hideInOutput(output, values)}`;
-  return { kind: 'rejection', object: id, message, ...(node !== undefined && { isRefused: true }) };
+  return createFinding(node === undefined ? 'doubted-parameters' : 'rejected-parameters', {
+    object: id,
+    message,
+  });
 }

@@ -10,7 +10,7 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { compareConfigurations } from '../risks/comparison.ts';
-import type { Risk } from '../risks/risk.ts';
+import { createFinding, type Finding } from '../risks/finding.ts';
 
 export interface UnitStop {
   readonly id: string;
@@ -50,10 +50,10 @@ export function listShortenedStops(input: ScheduleInput, changed: XmlElement): r
 }
 
 /** Names the host with the longest limit. */
-export function judgeStop(stop: UnitStop, hosts: readonly HostLimits[]): readonly Risk[] {
+export function judgeStop(stop: UnitStop, hosts: readonly HostLimits[]): readonly Finding[] {
   const [slowest] = hosts.toSorted(
     (left, right) => getLeastStopTimeout(right.limits) - getLeastStopTimeout(left.limits),
   );
   const message = slowest && describeShortStop({ ...stop, host: slowest.host }, slowest.limits);
-  return message === undefined ? [] : [{ kind: 'protection', object: stop.id, message }];
+  return message === undefined ? [] : [createFinding('short-stop', { object: stop.id, message })];
 }

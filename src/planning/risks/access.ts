@@ -5,7 +5,7 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { ObjectTable } from '../../core/crm-language/object-table.ts';
 import type { CrmObject } from '../../core/crm-language/objects.ts';
 import { attribute, idOf, type XmlElement } from '../../core/xml/element.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
 /** A token of the HTTP API is a role with the digest of its secret. */
 export const isToken = ({ kind, id, element }: CrmObject): boolean =>
@@ -68,8 +68,8 @@ export function keepTokens(present: XmlElement, loaded: XmlElement): KeptAccess 
 }
 
 /** `delete`, `edit` and `undo` name the role, so they may delete it. */
-export function listLiftedLimit(before: XmlElement, after: XmlElement): readonly Risk[] {
+export function listLiftedLimit(before: XmlElement, after: XmlElement): readonly Finding[] {
   if (findLimit(before) === undefined || findLimit(after) !== undefined) return [];
   const message = `without the role ${LIMIT_ROLE} and without enable-acl, each member of haclient may do everything, and reads the passwords`;
-  return [{ kind: 'protection', object: LIMIT_ROLE, message }];
+  return [createFinding('lifted-limit', { object: LIMIT_ROLE, message })];
 }

@@ -265,7 +265,7 @@ test('the plan of an undo warns of a kept password, and of a deleted ticket cons
 
 const listMessages = (cib, changed, circumstances = {}) =>
   judgeChange({ cib, now }, changed, { interruptions: [], ...circumstances })
-    .risks.map(({ message }) => message)
+    .map(({ message }) => message)
     .join('\n');
 
 test('to turn fencing off is a risk once the cluster has a device, or has run an agent', () => {

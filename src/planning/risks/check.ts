@@ -3,7 +3,6 @@
 import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { isSamePlace } from '../../core/cib/note-fields.ts';
 import { listNeededStops } from '../../core/healing/failed-stops.ts';
-import type { Flaw } from '../../core/health/settings.ts';
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import { formatNeededStop } from '../../core/report/status/retries.ts';
@@ -21,12 +20,13 @@ import { compareConfigurations } from './comparison.ts';
 import { judgeConfirmation } from './confirmations.ts';
 import { listDeletedDeployments } from './deployed-services.ts';
 import { listEscapedStates } from './effective-state.ts';
+import { createFinding, type Finding, formatFinding } from './finding.ts';
 import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
 import type { Outlook } from './new-findings.ts';
 import { listPrimaryRestarts } from './primary-restarts.ts';
 import { listLostProtections } from './protections.ts';
-import { dropIntended, type Risk } from './risk.ts';
+import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listWarnings } from './warnings.ts';
@@ -39,72 +39,89 @@ interface Circumstances {
   readonly outlook?: Outlook | undefined;
 }
 
-/** The risks that endanger data come first. A new resource without a monitor takes no protection away, so it is no risk. */
+/** The findings that endanger data come first. */
 export function judgeChange(
   input: ScheduleInput,
   changed: XmlElement,
-  { steps = [], interruptions, fencedNodes = [], outlook }: Circumstances,
-): { readonly risks: readonly Risk[]; readonly warnings: readonly Flaw[] } {
-  let warnings: readonly Flaw[] = [];
-  const risks = [
+  circumstances: Circumstances,
+): readonly Finding[] {
+  const { steps = [], interruptions, fencedNodes = [] } = circumstances;
+  const isChanged = getConfiguration(input.cib) !== getConfiguration(changed);
+
+  const findings = [
+    ...(isChanged ? judgeConfiguration(input, changed, circumstances) : []),
     ...listPrimaryRestarts(input, steps),
     ...listGrants(input, changed, steps),
     ...listDistantStops(input, steps),
+    ...listUnrequestedFencings(fencedNodes, steps),
+    ...listFencings(input, changed),
+    ...interruptions.map(({ resource, durationMs }) =>
+      createFinding('interruption', {
+        object: resource,
+        message: `this ${durationMs === null ? 'stops' : 'interrupts'} ${resource}`,
+      }),
+    ),
   ];
-  for (const node of fencedNodes)
-    if (!steps.some(({ verb, subject }) => (verb === 'fence' || verb === 'confirm') && subject === node))
-      risks.push({
-        kind: 'protection',
-        object: node,
-        message: formatDataRisk({ kind: 'fenced-node', node }),
-      });
-  if (getConfiguration(input.cib) !== getConfiguration(changed)) {
-    const comparison = compareConfigurations(input, changed);
-    const ended = listEndedStates(comparison);
-    warnings = [...listWarnings(comparison), ...listIdleMoves({ ...input, cib: changed }, steps)];
-    risks.unshift(...listHarms(comparison));
-    risks.push(
-      // On paper a fenced node never returns, so the outlook would have too few nodes.
-      ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
-      ...listDeletedDeployments(comparison),
-      ...listUnwatchedPrimaries(input, comparison),
-      ...listUnfitTimeouts(comparison),
-      ...listLiftedLimit(input.cib, changed),
-      ...listRewoundNotes(comparison),
-      ...ended,
-      ...listEscapedStates(comparison, ended),
-    );
-  }
-  risks.push(...listFencings(input, changed));
-  for (const { resource, durationMs } of interruptions)
-    risks.push({
-      kind: 'interruption',
-      object: resource,
-      message: `this ${durationMs === null ? 'stops' : 'interrupts'} ${resource}`,
-    });
-  return {
-    warnings,
-    risks: dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps),
-  };
+
+  // Two finders can report the same loss, as for the colocation and the order of one group.
+  const distinct = new Map(findings.map(finding => [formatFinding(finding), finding]));
+  return [...distinct.values()].filter(
+    ({ cause, object }) => cause !== 'ended-state' || !isReleasedBy(steps, object),
+  );
 }
 
+function judgeConfiguration(
+  input: ScheduleInput,
+  changed: XmlElement,
+  { steps = [], fencedNodes = [], outlook }: Circumstances,
+): readonly Finding[] {
+  const comparison = compareConfigurations(input, changed);
+  const ended = listEndedStates(comparison);
+
+  return [
+    ...listHarms(comparison),
+    // On paper a fenced node never returns, so the outlook would have too few nodes.
+    ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
+    ...listDeletedDeployments(comparison),
+    ...listUnwatchedPrimaries(input, comparison),
+    ...listUnfitTimeouts(comparison),
+    ...listLiftedLimit(input.cib, changed),
+    ...listRewoundNotes(comparison),
+    ...ended,
+    ...listEscapedStates(comparison, ended),
+    ...listWarnings(comparison).map(flaw => createFinding('doubtful-setting', flaw)),
+    ...listIdleMoves({ ...input, cib: changed }, steps).map(flaw => createFinding('idle-move', flaw)),
+  ];
+}
+
+const listUnrequestedFencings = (nodes: readonly string[], steps: readonly Step[]): readonly Finding[] =>
+  nodes
+    .filter(
+      node =>
+        !steps.some(({ verb, subject }) => (verb === 'fence' || verb === 'confirm') && subject === node),
+    )
+    .map(node =>
+      createFinding('fenced-node', { object: node, message: formatDataRisk({ kind: 'fenced-node', node }) }),
+    );
+
 /** The schedule has no fencing for the blocked stop of an attempt, because that stop is repeated first. */
-function listFencings(input: ScheduleInput, changed: XmlElement): readonly Risk[] {
+function listFencings(input: ScheduleInput, changed: XmlElement): readonly Finding[] {
   if (!readHealingNotes(changed).confined.some(({ stop }) => stop)) return [];
   // Earlier work can need that stop, too. The change then adds no risk.
   const earlier = listNeededStops(schedule(input));
   const added = listNeededStops(schedule({ ...input, cib: changed })).filter(
     place => !earlier.some(other => isSamePlace(other, place)),
   );
-  return added.map(place => ({
-    kind: 'protection',
-    object: place.node,
-    message: formatNeededStop(place),
-  }));
+  return added.map(place =>
+    createFinding('fenced-node', {
+      object: place.node,
+      message: formatNeededStop(place),
+    }),
+  );
 }
 
 /** Tickets and confirmations for which the cluster has only the word of the administrator. A step goes through booth, if there is one. */
-function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly Step[]): readonly Risk[] {
+function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly Step[]): readonly Finding[] {
   const listGranted = (cib: XmlElement) => findTickets(cib).flatMap(({ id, granted }) => (granted ? id : []));
   const listSubjects = (verb: Verb) => steps.flatMap(step => (step.verb === verb ? step.subject : []));
   const findBoothOf = (ticket: string) => findBoothCommand(readClusterStatus(input), 'grant', ticket);
@@ -117,19 +134,20 @@ function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly S
       return { object: ticket, message: `${formatDataRisk({ kind: 'ticket', ticket })}${advice}` };
     });
   return [
-    ...grants.map((risk): Risk => ({ kind: 'protection', ...risk })),
+    ...grants.map(grant => createFinding('granted-ticket', grant)),
     ...listSubjects('confirm').map(node => judgeConfirmation(input.cib, node)),
   ];
 }
 
 /** booth also revokes a ticket that another site has, and the schedule of this site does not show that. */
-const listDistantStops = (input: ScheduleInput, steps: readonly Step[]): readonly Risk[] =>
+const listDistantStops = (input: ScheduleInput, steps: readonly Step[]): readonly Finding[] =>
   steps
     .filter(
       ({ verb, subject }) => verb === 'revoke' && findBoothCommand(readClusterStatus(input), verb, subject),
     )
-    .map(({ subject }) => ({
-      kind: 'interruption',
-      object: subject,
-      message: `this stops the services of ticket ${subject} at the site that has it`,
-    }));
+    .map(({ subject }) =>
+      createFinding('interruption', {
+        object: subject,
+        message: `this stops the services of ticket ${subject} at the site that has it`,
+      }),
+    );

@@ -3,13 +3,16 @@
 import { findNodeState, isMember } from '../../core/cib/node-state.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
-export function judgeConfirmation(cib: XmlElement, node: string): Risk {
+export function judgeConfirmation(cib: XmlElement, node: string): Finding {
   if (!isMember(findNodeState(cib, node)))
-    return { kind: 'protection', object: node, message: formatDataRisk({ kind: 'confirmation', node }) };
+    return createFinding('confirmed-node', {
+      object: node,
+      message: formatDataRisk({ kind: 'confirmation', node }),
+    });
 
   // The services of a node that counts as off would start beside its own copies.
   const message = `${node} is a member of the cluster, so it is not off. Switch it off first, or run "crm node fence ${node}"`;
-  return { kind: 'protection', object: node, message, isRefused: true };
+  return createFinding('confirmed-member', { object: node, message });
 }

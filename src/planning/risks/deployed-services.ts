@@ -8,12 +8,12 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { DEPLOY_PREFIX, formatDeployHoldPrefix } from '../../core/model/command-ids.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import type { Comparison } from './comparison.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
 const listIds = (cib: XmlElement, section: 'crm_config' | 'constraints'): readonly string[] =>
   (sectionOf(cib, section)?.children ?? []).flatMap(object => idOf(object) ?? []);
 
-export const listDeletedDeployments = ({ before, after }: Comparison): readonly Risk[] =>
+export const listDeletedDeployments = ({ before, after }: Comparison): readonly Finding[] =>
   before.resources
     .filter(({ id }) => !after.resourceById.has(id))
     .flatMap(({ id }) => {
@@ -27,5 +27,5 @@ export const listDeletedDeployments = ({ before, after }: Comparison): readonly 
         ? `give it up with "${formatDeployCommand(id)} --abort"`
         : `run "crm configure delete ${holds.join(' ')}" if ${id} is removed for good`;
       const message = `${id}: its hosts can have different releases, and only its deployment keeps them apart; first deploy one release on all hosts, or ${remedy}`;
-      return { kind: 'protection', object: id, message, isRefused: true };
+      return createFinding('deleted-deployment', { object: id, message });
     });

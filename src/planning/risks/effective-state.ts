@@ -9,7 +9,7 @@ import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-st
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { attribute, idOf } from '../../core/xml/element.ts';
 import type { Comparison } from './comparison.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
 const isStopped = (service: ResourceStatus, { options }: ClusterStatus): boolean =>
   options.stopAll || getTargetRole(service) === 'Stopped';
@@ -28,7 +28,7 @@ interface Release {
 }
 
 /** `ended` has the states that the change itself deletes or switches off. Their services get no second risk. */
-export function listEscapedStates(comparison: Comparison, ended: readonly Risk[]): readonly Risk[] {
+export function listEscapedStates(comparison: Comparison, ended: readonly Finding[]): readonly Finding[] {
   const { before, after, objects } = comparison;
   const reported = new Set(ended.map(({ object }) => object));
   if (objects.some(change => reported.has(change.id) && change.before && isAttributeSet(change.before.kind)))
@@ -42,12 +42,13 @@ export function listEscapedStates(comparison: Comparison, ended: readonly Risk[]
   ];
   return [...Map.groupBy(releases, ({ service }) => service)]
     .filter(([service]) => !covered.has(service))
-    .map(([service, [first]]) => ({
-      kind: 'operator-state',
-      // A command that starts a group on purpose has that group as its subject.
-      object: listLineage(indexResources(after).get(service)).find(id => changed.has(id)) ?? service,
-      message: `this ends ${first?.state}`,
-    }));
+    .map(([service, [first]]) =>
+      createFinding('ended-state', {
+        // A command that starts a group on purpose has that group as its subject.
+        object: listLineage(indexResources(after).get(service)).find(id => changed.has(id)) ?? service,
+        message: `this ends ${first?.state}`,
+      }),
+    );
 }
 
 const listLineage = (resource: ResourceStatus | undefined): readonly string[] =>

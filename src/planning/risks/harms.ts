@@ -5,8 +5,8 @@ import type { ConfigurationHarm } from '../../core/model/harms.ts';
 import type { Comparison } from './comparison.ts';
 import { listNew } from './comparison.ts';
 import { listUnstableDiskNames } from './disk-names.ts';
+import { createFinding, type Finding } from './finding.ts';
 import { listHealedData } from './healed-data.ts';
-import type { Risk } from './risk.ts';
 import { listTakenAddresses } from './taken-addresses.ts';
 import { listTakenDisks } from './taken-disks.ts';
 import { listTakenUnits } from './taken-units.ts';
@@ -22,12 +22,9 @@ const FINDERS: Readonly<Record<ConfigurationHarm, (comparison: Comparison) => re
   'watched-primary': comparison => listNew(comparison, listWatchedPrimaries),
 };
 
-export const listHarms = (comparison: Comparison): readonly Risk[] =>
-  Object.values(FINDERS)
-    .flatMap(find => find(comparison))
-    .map(({ object, message }) => ({
-      kind: 'harm',
-      object,
-      message: `${object}: ${message}`,
-      isRefused: true,
-    }));
+export const listHarms = (comparison: Comparison): readonly Finding[] =>
+  (Object.keys(FINDERS) as ConfigurationHarm[]).flatMap(harm =>
+    FINDERS[harm](comparison).map(({ object, message }) =>
+      createFinding(harm, { object, message: `${object}: ${message}` }),
+    ),
+  );

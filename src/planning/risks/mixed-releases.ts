@@ -3,16 +3,16 @@
 import { compareNames, formatList } from '../../core/base/text.ts';
 import { listMisreadChanges, listPreviousNodes } from '../../core/previous-release/misread-changes.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
-export function listMixedReleaseRisks(before: XmlElement, after: XmlElement): readonly Risk[] {
+export function listMixedReleaseRisks(before: XmlElement, after: XmlElement): readonly Finding[] {
   const nodes = listPreviousNodes(before).toSorted(compareNames);
   if (nodes.length === 0) return [];
 
-  return listMisreadChanges(before, after).map(({ object, mistake }) => ({
-    kind: 'harm',
-    object,
-    message: `${object}: the release on ${formatList(nodes)} ${mistake}; first install this release there`,
-    isRefused: true,
-  }));
+  return listMisreadChanges(before, after).map(({ object, mistake }) =>
+    createFinding('misread-change', {
+      object,
+      message: `${object}: the release on ${formatList(nodes)} ${mistake}; first install this release there`,
+    }),
+  );
 }

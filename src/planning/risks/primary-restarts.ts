@@ -6,11 +6,11 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { Step } from '../steps.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
 /** The cluster would promote a standby meanwhile. Unlike a switchover, that move leaves a logical slot behind and empties the unlogged tables unasked. */
-export function listPrimaryRestarts(input: ScheduleInput, steps: readonly Step[]): readonly Risk[] {
-  return steps.flatMap(({ verb, subject, node }): readonly Risk[] => {
+export function listPrimaryRestarts(input: ScheduleInput, steps: readonly Step[]): readonly Finding[] {
+  return steps.flatMap(({ verb, subject, node }): readonly Finding[] => {
     if (verb !== 'restart' || node === undefined) return [];
 
     const [database] = listRunningDatabases(readClusterStatus(input), [stripInstanceNumber(subject)]);
@@ -18,6 +18,6 @@ export function listPrimaryRestarts(input: ScheduleInput, steps: readonly Step[]
 
     const { id, primary } = database;
     const message = `a restart on ${primary} would move the primary of ${id} without the checks of a switchover; first run "crm resource switchover ${id}", or restart all copies`;
-    return [{ kind: 'harm', object: id, message, isRefused: true }];
+    return [createFinding('primary-restart', { object: id, message })];
   });
 }

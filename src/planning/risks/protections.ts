@@ -4,6 +4,7 @@ import { getContentKey } from '../../core/crm-language/assign-ids.ts';
 import type { CrmObject } from '../../core/crm-language/objects.ts';
 import { isAddress } from '../../core/health/addresses.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import type { Flaw } from '../../core/health/settings.ts';
 import {
   findTicketDependents,
   getPrimitiveId,
@@ -22,22 +23,24 @@ import { attribute, idOf } from '../../core/xml/element.ts';
 import { listReferences } from '../details.ts';
 import { formatNames } from '../names.ts';
 import type { Comparison } from './comparison.ts';
+import { createFinding, type Finding } from './finding.ts';
 import { listLostFailovers, listNewFlaws, type Outlook } from './new-findings.ts';
-import type { Risk } from './risk.ts';
 
-type Loss = Omit<Risk, 'kind'>;
+const askAbout = (loss: Flaw): Finding => createFinding('lost-protection', loss);
 
-export const listLostProtections = (comparison: Comparison, outlook: Outlook | undefined): readonly Risk[] =>
-  [
-    ...listLostTickets(comparison),
-    ...listLostTies(comparison, 'colocation'),
-    ...listLostTies(comparison, 'order'),
-    ...listLostLocations(comparison),
-    ...listNewFlaws(comparison),
-    ...(outlook && comparison.isInUse ? listLostFailovers(comparison, outlook) : []),
-  ].map(loss => ({ kind: 'protection', ...loss }));
+export const listLostProtections = (
+  comparison: Comparison,
+  outlook: Outlook | undefined,
+): readonly Finding[] => [
+  ...listLostTickets(comparison).map(askAbout),
+  ...listLostTies(comparison, 'colocation'),
+  ...listLostTies(comparison, 'order'),
+  ...listLostLocations(comparison),
+  ...listNewFlaws(comparison).map(askAbout),
+  ...(outlook && comparison.isInUse ? listLostFailovers(comparison, outlook).map(askAbout) : []),
+];
 
-function listLostTickets({ before, after, objects, remains }: Comparison): readonly Loss[] {
+function listLostTickets({ before, after, objects, remains }: Comparison): readonly Flaw[] {
   const freed = [...findTicketDependents(before)].flatMap(([ticket, parts]) => {
     const lost = [...parts].filter(part => !findTicketDependents(after).get(ticket)?.has(part));
     const ids = [...new Set(lost.map(getPrimitiveId))].filter(remains);
@@ -66,7 +69,7 @@ function selectTies(status: ClusterStatus, kind: Tie['kind']): readonly Tie[] {
 }
 
 /** Resources that a group or a constraint has tied to a storage or a primary, and that nothing ties to it afterwards. */
-function listLostTies({ before, after, remains }: Comparison, kind: Tie['kind']): readonly Loss[] {
+function listLostTies({ before, after, remains }: Comparison, kind: Tie['kind']): readonly Finding[] {
   const newTies = selectTies(after, kind);
   const getKey = ({ dependent, required }: Tie): string => `${dependent} ${required}`;
   const keys = new Set(newTies.map(getKey));
@@ -90,9 +93,9 @@ function listLostTies({ before, after, remains }: Comparison, kind: Tie['kind'])
 
         const message = `${object} would no longer tie ${formatNames(ids)} to ${danger}`;
         const writers = id === data ? ids.filter(other => mayWriteData(after, other)) : [];
-        if (writers.length === 0) return { object, message };
+        if (writers.length === 0) return askAbout({ object, message });
         const remedy = `"crm --wait resource stop ${writers.join(' ')}" stops it first`;
-        return { object, message: `${message}; ${remedy}`, isRefused: true as const };
+        return createFinding('untied-writer', { object, message: `${message}; ${remedy}` });
       }),
     );
 }
@@ -104,7 +107,7 @@ function mayWriteData(status: ClusterStatus, id: string): boolean {
 }
 
 /** Rules on the connectivity, and the constraint of DRBD. */
-function listLostLocations({ before, objects, remains }: Comparison): readonly Loss[] {
+function listLostLocations({ before, objects, remains }: Comparison): readonly Finding[] {
   const added = new Set(
     objects.flatMap(({ after }) => (after?.kind === 'location' ? getContentKey(after.element) : [])),
   );
@@ -117,9 +120,9 @@ function listLostLocations({ before, objects, remains }: Comparison): readonly L
   return lost.flatMap(({ id }) => {
     const risk = findDataRisk(cluster, { kind: 'delete-constraint', constraint: id });
     if (risk === undefined) return [];
-    if (risk.kind !== 'outdated-replica') return { object: id, message: formatDataRisk(risk) };
+    if (risk.kind !== 'outdated-replica') return askAbout({ object: id, message: formatDataRisk(risk) });
 
     const remedy = 'DRBD deletes it when that replica has caught up, which "drbdadm status" shows';
-    return { object: id, message: `${formatDataRisk(risk)}; ${remedy}`, isRefused: true as const };
+    return createFinding('outdated-replica', { object: id, message: `${formatDataRisk(risk)}; ${remedy}` });
   });
 }

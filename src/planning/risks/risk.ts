@@ -1,4 +1,4 @@
-/** The harm that a change can do. */
+/** A finding that is refused or asked, as the API, the page and `apply --json` show it. */
 
 import { formatBanId, formatPreferId } from '../../core/model/command-ids.ts';
 import type { Step, Verb } from '../steps.ts';
@@ -38,17 +38,13 @@ const RELEASES: readonly Verb[] = [
 ];
 
 /** The end of a standby is no risk of the command that ends the standby. */
-export const dropIntended = (risks: readonly Risk[], steps: readonly Step[]): readonly Risk[] =>
-  risks.filter(
-    ({ kind, object }) =>
-      kind !== 'operator-state' ||
-      !steps.some(
-        ({ verb, subject }) =>
-          RELEASES.includes(verb) &&
-          (object === subject ||
-            object === formatPreferId(subject) ||
-            object.startsWith(formatBanId(subject, ''))),
-      ),
+export const isReleasedBy = (steps: readonly Step[], object: string): boolean =>
+  steps.some(
+    ({ verb, subject }) =>
+      RELEASES.includes(verb) &&
+      (object === subject ||
+        object === formatPreferId(subject) ||
+        object.startsWith(formatBanId(subject, ''))),
   );
 
 export const listRefusals = (risks: readonly Risk[]): readonly Risk[] =>

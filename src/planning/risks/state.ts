@@ -8,7 +8,7 @@ import { classifyId } from '../../core/model/command-ids.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
 import type { ChangedObject } from '../intents.ts';
 import type { Comparison } from './comparison.ts';
-import type { Risk } from './risk.ts';
+import { createFinding, type Finding } from './finding.ts';
 
 interface Switch {
   /** Whether the value holds something back. */
@@ -44,15 +44,12 @@ function readValues(object: CrmObject | undefined): ReadonlyMap<string, string> 
   return new Map(pairs.map(pair => [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? '']));
 }
 
-export const listEndedStates = ({ objects, remains }: Comparison): readonly Risk[] =>
+export const listEndedStates = ({ objects, remains }: Comparison): readonly Finding[] =>
   objects.flatMap(({ before, after }) => {
     if (before === undefined) return [];
     const { kind, id, element } = before;
-    const end = (state: string): Risk => ({
-      kind: 'operator-state',
-      object: id,
-      message: `this ends ${state}`,
-    });
+    const end = (state: string): Finding =>
+      createFinding('ended-state', { object: id, message: `this ends ${state}` });
     if (id === ROLL_SET) return end(`the progress of a roll (${id})`);
     if (kind === 'location') {
       const [resource = '', noun] = [attribute(element, 'rsc'), classifyId(id)];
@@ -91,7 +88,7 @@ export const nameNote = ({ owner, name }: ChangedNote): string =>
   owner.kind === 'node' ? `${name} of ${owner.id}` : name;
 
 /** An old text can also bring back a note that its agent has deleted. */
-export function listRewoundNotes({ before, objects, remains }: Comparison): readonly Risk[] {
+export function listRewoundNotes({ before, objects, remains }: Comparison): readonly Finding[] {
   const hasAgents = before.resources.some(({ id, flags }) => !flags.fenceDevice && remains(id));
   const notes = listChangedNotes(objects)
     .filter(({ value }) => hasAgents || value !== undefined)
@@ -104,9 +101,10 @@ export function listRewoundNotes({ before, objects, remains }: Comparison): read
   const constraints = objects
     .filter(change => hasAgents && change.before === undefined && isAgentConstraint(change.id))
     .map(({ id }) => [id, `adds the agent's constraint ${id}`]);
-  return [...notes, ...constraints].map(([object = '', change]) => ({
-    kind: 'agent-note',
-    object,
-    message: `this ${change}; a replica with old data can then become the primary`,
-  }));
+  return [...notes, ...constraints].map(([object = '', change]) =>
+    createFinding('rewound-note', {
+      object,
+      message: `this ${change}; a replica with old data can then become the primary`,
+    }),
+  );
 }

@@ -14,11 +14,9 @@ for (const setting of [
   test(`the end of "${setting}" is a risk only without the primary`, () => {
     const isRisk = (lost: string, value: boolean) => {
       const cib = inject(load(RUNNING, `${setting}=true`), { nodesDown: [lost] }, NOW);
-      const { risks } = judgeChange(
-        { cib, now: NOW },
-        load(cib, `${setting}=${value}; property batch-limit=9`),
-        { interruptions: [] },
-      );
+      const risks = judgeChange({ cib, now: NOW }, load(cib, `${setting}=${value}; property batch-limit=9`), {
+        interruptions: [],
+      });
       return risks.some(({ message }) => message.includes('was lost during the maintenance'));
     };
     assert.deepEqual([isRisk('a', false), isRisk('a', true), isRisk('b', false)], [true, false, false]);
