@@ -17,6 +17,7 @@ import { runDisplay } from './monitor/display.ts';
 import { ExternalAgent } from './monitor/external-agent.ts';
 import { applyKey, formatKeyHelp } from './monitor/keys.ts';
 import { getStatusOptions, xmlTool } from './monitor/print-xml.ts';
+import { explainByCrash } from './monitor/scheduler-crash.ts';
 import { createFileScreen, createPlainScreen, openTerminalScreen, type Screen } from './monitor/screen.ts';
 import { addSections } from './monitor/sections.ts';
 import { getSettings, type Settings } from './monitor/settings.ts';
@@ -73,10 +74,14 @@ async function printSimpleStatus(
   const { cib, fencing, isLive, stalledNode } = await readSnapshot(file, report, invocation).catch(error =>
     reportCritical(error, report),
   );
-  const status = readClusterStatus({ cib, ...hostTime() });
-  const failovers = isLive || isOwnFile(status) ? (await loadJudge(invocation, file))(status) : undefined;
-  const overview = failovers && createOverview(status, fencing, { failovers, stalledNode });
-  report.line(simpleStatus(status, overview && listLineProblems(overview)));
+  try {
+    const status = readClusterStatus({ cib, ...hostTime() });
+    const failovers = isLive || isOwnFile(status) ? (await loadJudge(invocation, file))(status) : undefined;
+    const overview = failovers && createOverview(status, fencing, { failovers, stalledNode });
+    report.line(simpleStatus(status, overview && listLineProblems(overview)));
+  } catch (error) {
+    report.line(`CLUSTER WARN: ${explainByCrash(cib, error).text}`);
+  }
   return 'ok';
 }
 

@@ -1,3 +1,4 @@
+import { CRASH_KIND, readSchedulerCrash } from '../cib/scheduler-crash.ts';
 import { INTERNAL_ERROR } from '../model/internal-errors.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
@@ -21,3 +22,8 @@ export const findInternalErrors = ({ nodes, dc }: ClusterStatus): readonly Findi
       },
     ];
   });
+
+export function findSchedulerCrash({ cib }: ClusterStatus): readonly Finding[] {
+  const crash = readSchedulerCrash(cib);
+  return crash === undefined ? [] : [{ kind: CRASH_KIND, severity: 'failed', ...crash }];
+}

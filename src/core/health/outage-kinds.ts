@@ -4,6 +4,7 @@ import { findFailures } from './failed-operations.ts';
 import { findFailedReloads } from './failed-reloads.ts';
 import { findFailedPowerOns } from './fencing-attempts.ts';
 import { findHeldServices } from './held-services.ts';
+import { findSchedulerCrash } from './internal-errors.ts';
 import { findMissingNodes } from './missing-nodes.ts';
 import { findDroppedChanges, findNodeProblems, findQuorumProblem } from './node-problems.ts';
 import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
@@ -24,6 +25,15 @@ export const OUTAGE_KINDS = {
       only: 'a node that has started alone, if services wait',
       listUnknown: listIdleSubjects,
     },
+  },
+  'scheduler-crash': {
+    finders: [findSchedulerCrash],
+    isLiveOnly: true,
+    severities: ['failed'],
+    meaning: 'The last scheduler run of the DC has crashed, or has had no result in time. The DC repeats it.',
+    page: 'operating/troubleshooting.md#the-scheduler-has-crashed',
+    warns: 'yes',
+    alerts: { afterSeconds: 0 },
   },
   'ticket-expired': {
     finders: [findTicketProblems],

@@ -96,6 +96,7 @@ export function qualifyOutageBegin(services: readonly DownService[]): string {
 /** These explain other problems. */
 const ROOT_KINDS: readonly Problem['kind'][] = [
   'messages-stalled',
+  'scheduler-crash',
   'no-quorum',
   'node-lost',
   'node-never-joined',

@@ -1,4 +1,5 @@
 import { instant } from '../../core/base/time.ts';
+import { readSchedulerCrash } from '../../core/cib/scheduler-crash.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { listDowntimes } from '../../core/events/last-events.ts';
 import { judgeFailovers } from '../../core/healing/node-losses.ts';
@@ -39,6 +40,10 @@ import { checkNodes } from './node-checks.ts';
 /** Prints all problems of the hosts, the connections, the services and the configuration. */
 export async function checkHealth(session: Session): Promise<boolean> {
   const cib = await session.queryCib();
+  // The checks run the scheduler, and would crash or hang, too.
+  const crash = cib && readSchedulerCrash(cib);
+  if (crash !== undefined) return session.error(`${crash.text}. ${crash.details}`);
+
   const status = cib && readClusterStatus({ cib, ...hostTime() });
   const history = status && (await session.request({ kind: 'fencer', operation: 'history' }));
   const fencing = readFencingHistory(history?.ok ? history.output : undefined);

@@ -11,6 +11,7 @@ import type { Assessment, AssessmentRequest } from '../../core/events/weaknesses
 import type { NodeName } from '../../core/model/names.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import { withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { createCrashedAssessment, createCrashedTransition } from './crash-replies.ts';
 import { InputSeries } from './input-series.ts';
 import type { InputText } from './input-text.ts';
 import { placeDevicesQuickly } from './quick-placement.ts';
@@ -267,13 +268,8 @@ export class SchedulerThread {
 
 function emptyReply(request: SchedulerRequest, message: string): SchedulerReply {
   if (request.kind === 'assessment')
-    return {
-      kind: 'assessment',
-      effect: ASSESSMENT,
-      assessment: { present: [], absent: [], remedies: [], validUntil: undefined },
-    };
+    return { kind: 'assessment', effect: ASSESSMENT, assessment: createCrashedAssessment(request) };
   const { effect } = request;
   if (request.kind === 'device-placement') return { kind: 'device-placement', effect, placement: [] };
-  const graph = { id: request.transition, settings: {}, synapses: [] };
-  return { kind: 'transition', effect, result: { graph, problems: [message] } };
+  return { kind: 'transition', effect, result: createCrashedTransition(request, message) };
 }

@@ -6,6 +6,7 @@
 import { lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { md5Of } from '../../core/cib/digest.ts';
+import { readSchedulerCrash } from '../../core/cib/scheduler-crash.ts';
 import { formatVersion } from '../../core/cib/version.ts';
 import { judgeFailovers } from '../../core/healing/node-losses.ts';
 import type { Finding } from '../../core/health/problems.ts';
@@ -48,6 +49,9 @@ export function readFailoverFindings(
   environment: Environment,
   start = startRehearsal,
 ): readonly Finding[] {
+  // Each rehearsal would crash or hang, too.
+  if (readSchedulerCrash(status.cib) !== undefined) return [];
+
   const isLarge = listJudgedNodes(status).length * estimateRehearsal(status) > MAX_WORK_AT_ONCE;
   const isInBackground = environment[REHEARSAL_VARIABLE] !== undefined;
   // No other process can read the standard input again.

@@ -6,8 +6,9 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { element } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { hostTime } from '../../system/clock.ts';
-import type { Report, Tool } from '../shared/tool.ts';
+import { type Report, type Tool, ToolError } from '../shared/tool.ts';
 import { definition } from './definition.ts';
+import { explainByCrash } from './scheduler-crash.ts';
 import { getSettings, type Settings } from './settings.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';
 import { type StatusOptions, statusElements } from './status.ts';
@@ -18,14 +19,13 @@ export function getStatusOptions(
   readStatus = readClusterStatus,
 ): StatusOptions {
   const time = hostTime();
-  return {
-    ...settings,
-    status: readStatus({ cib, ...time }),
-    now: time.now,
-    fencing,
-    daemonState,
-    stalledNode,
-  };
+  try {
+    const status = readStatus({ cib, ...time });
+    return { ...settings, status, now: time.now, fencing, daemonState, stalledNode };
+  } catch (error) {
+    const { text, details } = explainByCrash(cib, error);
+    throw new ToolError('error', `${text}. ${details}`);
+  }
 }
 
 export const xmlTool: Tool<typeof definition.options> = {

@@ -1,6 +1,7 @@
 /** Formats the selected sections of the cluster status as text, HTML or XML. */
 
 import type { Instant } from '../../core/base/time.ts';
+import { readSchedulerCrash } from '../../core/cib/scheduler-crash.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import type { Finding } from '../../core/health/problems.ts';
 import { listHiddenTroubles } from '../../core/health/service-problems.ts';
@@ -114,6 +115,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
       ? operationOutline(status, view)
       : ifSelected('failcounts', () => failCountOutline(status, view))),
     ...ifSelected('failures', () => [
+      ...crashOutline(options),
       ...failureOutline(status, view),
       ...retryOutline(status, view),
       ...troubleOutline(options),
@@ -126,6 +128,11 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
     ...ifSelected('tickets', () => ticketOutline(status)),
     ...ifSelected('bans', () => banOutline(status, view)),
   ];
+}
+
+function crashOutline({ status }: StatusOptions): readonly Outline[] {
+  const crash = readSchedulerCrash(status.cib);
+  return crash === undefined ? [] : [section('Failed Scheduler', [`${crash.text}. ${crash.details}`])];
 }
 
 /** The section has only the services that the list of resources shows as started or starting. */
