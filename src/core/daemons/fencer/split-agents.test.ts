@@ -16,6 +16,7 @@ function createBoard({ method = 'onoff', actions = ACTIONS } = {}): Device {
 test('only the reboot of a listed agent is split', () => {
   assert.ok(splitsReboot(createBoard()));
   for (const agent of [
+    'fence_aws',
     'fence_azure_arm',
     'fence_ovh',
     'fence_evacuate',

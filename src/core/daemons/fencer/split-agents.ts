@@ -9,6 +9,9 @@ import { type Device, staysOff } from './device.ts';
 /**
  * Each of these leaves its reboot to the agents' common library, which switches off, verifies that, and switches on. Read the source of
  * an agent before you add it. `on` must also be harmless when it is repeated: `fence_ilo` presses the power button, and is not listed.
+ *
+ * `off` must also prove as much as `reboot`. `fence_aws` counts an instance as off while it is still stopping, and can write. Only the
+ * `on` within its `reboot` fails until the instance has stopped.
  */
 const SPLIT_AGENTS: ReadonlySet<string> = new Set([
   // Management boards
@@ -30,8 +33,7 @@ const SPLIT_AGENTS: ReadonlySet<string> = new Set([
   'fence_apc_snmp',
   'fence_eaton_snmp',
   'fence_tripplite_snmp',
-  // Hypervisors and clouds
-  'fence_aws',
+  // Hypervisors
   'fence_kubevirt',
   'fence_pve',
   'fence_rhevm',
