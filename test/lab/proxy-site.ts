@@ -80,7 +80,7 @@ export class ProxySite {
     await this.servers.executeOnAll(`dpkg -i ${buildPresentPackage(this.hosts)}`);
     await this.hosts.execute(
       'node1',
-      `crm --force cluster init -y -N node1 -N node2 --qnetd-hostname ${WITNESS} -S -w /dev/null --fast </dev/null`,
+      `crm cluster init -y -N node1 -N node2 --qnetd-hostname ${WITNESS} -S -w /dev/null --fast </dev/null`,
     );
   }
 

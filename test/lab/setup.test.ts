@@ -39,7 +39,8 @@ testOnHosts(
     await run(init);
     const state = await readState();
     await run(`${init}\n${SHOP}`);
-    await assert.rejects(run(init), /only --force erases it/);
+    await run(init);
+    await assert.rejects(run(`${init} --force -n other`), /only --erase deletes it/);
     assert.equal(await readState(), state);
 
     // The firewall of the new host blocks Corosync.
@@ -79,6 +80,12 @@ testOnHosts('the cluster stops, starts with a dead host, and renames a node', 3,
   await run(
     'crm configure delete --force power; crm configure primitive power stonith:fence_lab params pcmk_host_list="node1 node2"; crm cluster stop --all',
   );
+  const readFiles = () => run('cat /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib.xml');
+  const files = await readFiles();
+  await run('crm --force cluster init -y -N node2,node3; crm cluster join -y -c node2; ! pidof corosync');
+  await assert.rejects(run('crm cluster init -y -N node2'), /also has node3/);
+  assert.equal(await readFiles(), files);
+
   await runSection(hosts, 'Start with a dead host');
   await waitUntil('shop runs', async () => (await new Cluster(hosts).findNodeOf('shop')) !== undefined);
 

@@ -100,7 +100,7 @@ function useTicket({ cib, status }: ModelCluster): void {
 
 export const SCENARIOS: readonly Scenario[] = [
   { line: 'cluster init -y -N node2,node3', count: 0, isReached: isNew },
-  { line: 'cluster init -y --force -N node2,node3', isReached: isNew, may: 'erase' },
+  { line: 'cluster init -y --erase -N node2,node3', isReached: isNew, may: 'erase' },
   {
     line: 'cluster join -y -c node1',
     on: 'node4',

@@ -25,6 +25,12 @@ export const findQuorumDeviceHost = (document: Section): string | undefined =>
 export const hasQuorumDevice = (document: Section): boolean =>
   findSections(document, 'quorum.device').length > 0;
 
+/** Two files have the same quorum device if these texts are equal. */
+export const formatQuorumDevice = (document: Section): string =>
+  ['host', 'port', 'algorithm', 'tie_breaker', 'tls']
+    .map(key => findValue(document, `quorum.device.net.${key}`))
+    .join();
+
 /** Replaces the previous quorum device. Its heuristics stay: they test the nodes, and not the server. */
 export function setQuorumDevice(document: Section, device: QuorumDevice): Section {
   const { host, port, algorithm, tieBreaker, tls } = device;

@@ -22,7 +22,7 @@ export const CLUSTER_LEVEL: Level = {
   commands: {
     init: {
       usage:
-        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [-F] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG] [--fast]',
+        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [--erase] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG] [--fast]',
       summary: 'create a cluster of this host and others',
       hasPlan: false,
       disturbsProcedures: false,
@@ -33,8 +33,9 @@ export const CLUSTER_LEVEL: Level = {
                            each -i adds a link. Default: all networks that the hosts share
 -I, --ipv6                 use IPv6 addresses
 -A, --admin-ip ADDRESS     also create an address that always belongs to a running node
--y, --yes                  replace a stopped or empty cluster without a confirmation
--F, --force                also replace a running cluster that has resources
+-y, --yes                  answer all questions with yes
+--erase                    replace a cluster that has resources, and stop its services
+-F, --force                with "init sbd": set sbd up again, even if it runs with these devices
 --use-ssh-agent            create no ssh keys: an agent has those of the administrator
 -u, --no-overwrite-sshkey  accepted for scripts: the links always use unicast, and ssh keys are always kept
 
@@ -54,36 +55,41 @@ export const CLUSTER_LEVEL: Level = {
                            A host that pauses for 4 s, as a virtual machine can, may then be expelled and reset.
 
 Gives access over ssh between all nodes, writes corosync.conf with encrypted connections, and starts the
-cluster. At the end, it prints the steps that are still missing.`,
+cluster. At the end, it prints the steps that are still missing.
+
+On a cluster with resources, running or stopped, it changes nothing. It succeeds if that cluster has these hosts and
+settings. Without -N, further hosts may have joined.`,
       run: async (session, { words }) => {
         const { runInit } = await import('../setup/arguments.ts');
         return runInit(session, words.slice(1));
       },
     },
     join: {
-      usage: '[-c HOST] [-i INTERFACE …] [-y] [-F]',
+      usage: '[-c HOST] [-i INTERFACE …] [-y] [--erase]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
       disturbsProcedures: false,
       help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST; on a terminal, the command asks for it
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
--y, --yes                  leave a stopped or empty cluster without a confirmation
--F, --force                also leave a running cluster that has resources
+-y, --yes                  answer all questions with yes
+--erase                    delete a cluster with resources that this host has, and stop its services here
 --use-ssh-agent            create no ssh keys: an agent has those of the administrator
 
-Several hosts can run this command at the same time. They join one after the other.`,
+Several hosts can run this command at the same time. They join one after the other.
+On a node of that cluster, running or stopped, it changes nothing.`,
       run: async (session, { words }) => {
         const { runJoin } = await import('../setup/arguments.ts');
         return runJoin(session, words.slice(1));
       },
     },
     remove: {
-      usage: '[-F] [-y] NODE …|--qdevice',
+      usage: '[-F] [-y] [--erase] NODE …|--qdevice',
       summary: 'stop nodes and remove them from the cluster',
       hasPlan: false,
       disturbsProcedures: true,
       help: `-c, --cluster-node NODE  the same as NODE
 -F, --force              also allow to remove this host, or a node that the quorum needs
+--erase                  also allow to remove the last node, and with it the cluster
 --qdevice                remove the quorum device instead of a node
 -y, --yes                remove without a confirmation`,
       run: async (session, { words }) => {

@@ -7,9 +7,11 @@ import type { Session } from '../session/session.ts';
 
 const YES = { yes: { type: 'boolean', short: 'y' }, quiet: { type: 'boolean', short: 'q' } } as const;
 const FORCE = { force: { type: 'boolean', short: 'F' } } as const;
+const ERASE = { erase: { type: 'boolean' } } as const;
 const NEW_NODE = {
   ...YES,
   ...FORCE,
+  ...ERASE,
   interface: { type: 'string', short: 'i', multiple: true },
   'use-ssh-agent': { type: 'boolean' },
 } as const;
@@ -47,6 +49,7 @@ const REMOVE_OPTIONS = {
   ...YES,
   'cluster-node': { type: 'string', short: 'c', multiple: true },
   ...FORCE,
+  ...ERASE,
   qdevice: { type: 'boolean' },
 } as const satisfies ParseArgsOptionsConfig;
 
@@ -104,9 +107,11 @@ export async function runInit(session: Session, words: readonly string[]): Promi
   );
   if (stage !== undefined && otherHosts.length > 0)
     return session.error(`init ${stage} acts on all nodes, and takes no -N`);
+  if (stage !== undefined && values.erase === true)
+    return session.error(`init ${stage} keeps the cluster, and takes no --erase`);
   const disks = (values['sbd-device'] ?? []).flatMap(text => text.split(';')).filter(path => path !== '');
   const timing: Timing = values.fast === true ? 'fast' : 'default';
-  const sbd = { disks, watchdog: values.watchdog, isForced, timing };
+  const sbd = { disks, watchdog: values.watchdog, isForced: isForced && stage === 'sbd', timing };
   const usesSbd =
     stage === 'sbd' || disks.length > 0 || values['enable-sbd'] === true || values.watchdog !== undefined;
   if (usesSbd && disks.length > 0 === (values['enable-sbd'] === true))
@@ -131,7 +136,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
     initializeCluster(session, {
       clusterName: values.name ?? 'hacluster',
       otherHosts,
-      isForced,
+      erases: values.erase === true,
       timing,
       usesAgent: values['use-ssh-agent'] === true,
       interfaces: values.interface ?? [],
@@ -183,7 +188,7 @@ async function askForMember({ promptUser, options }: Session): Promise<string | 
 export async function runJoin(session: Session, words: readonly string[]): Promise<boolean> {
   const parsed = session.accept(parseSetup(session, words, JOIN_OPTIONS));
   if (parsed === undefined) return false;
-  const { values, positionals, isForced } = parsed;
+  const { values, positionals } = parsed;
   const member =
     values['cluster-node'] ?? positionals[0] ?? (values.yes ? undefined : await askForMember(session));
   if (member === undefined) return session.error('usage: join -c HOST, where HOST is a node of the cluster');
@@ -192,7 +197,7 @@ export async function runJoin(session: Session, words: readonly string[]): Promi
     joinCluster(session, {
       member,
       interfaces: values.interface ?? [],
-      isForced,
+      erases: values.erase === true,
       usesAgent: values['use-ssh-agent'] === true,
     }),
   );
@@ -210,7 +215,8 @@ export async function runRemove(session: Session, words: readonly string[]): Pro
   }
   if (names.length === 0) return session.error('usage: remove NODE …');
   const { removeNodes } = await import('./remove.ts');
-  return runWithAnswers(session, values.yes, () => removeNodes(session, names, { isForced }));
+  const options = { isForced, erases: values.erase === true };
+  return runWithAnswers(session, values.yes, () => removeNodes(session, names, options));
 }
 
 export async function runTiming(session: Session, words: readonly string[]): Promise<boolean> {

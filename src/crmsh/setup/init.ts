@@ -6,10 +6,16 @@ import { isExpectedFailure } from '../../core/base/failure.ts';
 import { createConfiguration, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import { addPings } from '../../core/corosync/pings.ts';
-import { type QuorumDevice, setQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
+import { setQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { applyTiming } from '../../core/corosync/timing.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
-import { type Facts, findErasureProblem, isActive } from '../../planning/procedures/setup/facts.ts';
+import { parseXml } from '../../core/xml/parse.ts';
+import {
+  type Facts,
+  findErasureProblem,
+  isActive,
+  selectStates,
+} from '../../planning/procedures/setup/facts.ts';
 import { decideAdminAddress, decideInit, giveInitBack } from '../../planning/procedures/setup/init-steps.ts';
 import type { ClusterFiles, ClusterHost } from '../../planning/procedures/setup/operations.ts';
 import type { Situation } from '../../planning/procedures/setup/steps.ts';
@@ -27,52 +33,92 @@ import {
   isConfigured,
   printOnlineNodes,
 } from './candidates.ts';
-import { type Link, type LinkOptions, selectLinks } from './links.ts';
+import { printStoppedNodes } from './existing-cluster.ts';
+import { type Comparison, compareTimes, listDifferences, listMissingSteps } from './init-differences.ts';
+import type { InitOptions } from './init-options.ts';
+import { type Link, selectLinks } from './links.ts';
 import { printMissingParts } from './missing-parts.ts';
 import { runSetup, surveyHosts } from './run-setup.ts';
-import { initializeSbd, type SbdOptions } from './sbd/changes.ts';
+import { initializeSbd } from './sbd/changes.ts';
+import { listDiskDevices, readSbdConfiguration } from './sbd/cluster.ts';
 import { listMisfits } from './sbd/device-fit.ts';
 import { ensureAccess, exchangeKeys } from './ssh-access.ts';
-
-export interface InitOptions extends LinkOptions {
-  readonly clusterName: string;
-  /** Names or addresses of the other hosts. */
-  readonly otherHosts: readonly string[];
-  /** An address that always belongs to a running node. */
-  readonly adminAddress?: string;
-  readonly quorumDevice?: QuorumDevice;
-  readonly sbd?: SbdOptions;
-  readonly timing: Timing;
-  readonly isForced: boolean;
-  readonly usesAgent: boolean;
-}
 
 /** Corosync's recommended size of the key. */
 const AUTHKEY_BYTES = 256;
 
-const OTHER_TIMES = '--fast does not change the times of a running cluster; "crm cluster timing fast" does';
-
 export async function initializeCluster(session: Session, options: InitOptions): Promise<boolean> {
+  const { adminAddress, erases } = options;
+  if (adminAddress !== undefined && isIP(adminAddress) === 0)
+    return session.error(`--admin-ip: "${adminAddress}" is not an IP address`);
+
   const hosts = await findHosts(session, options.otherHosts);
   if (hosts === undefined || !checkHosts(session, hosts)) return false;
   const first = session.accept(await surveyHosts(session, hosts));
   if (first === undefined) return false;
-  const problem = options.isForced ? undefined : findErasureProblem(first.hosts);
-  if (problem !== undefined) return session.error(`${problem}; nothing was changed`);
-  if (!(await checkAdminAddress(session, options))) return false;
   const links = selectLinks(
     hosts.map(({ facts }) => facts),
     options,
   );
   if (isExpectedFailure(links)) return session.error(links.message);
-  const isRepeated = !options.isForced && isRunning(first, options, links);
-  if (isRepeated) session.info(`the cluster ${options.clusterName} exists already`);
-  if (isRepeated && options.timing === 'fast' && !isFast(first)) return session.error(OTHER_TIMES);
+
+  const member = hosts.find(host => selectStates(first, [host]).some(({ hasResources }) => hasResources));
+  if (member !== undefined && !erases) return keepCluster(session, first, { options, hosts, links, member });
+  return createCluster(session, first, { options, hosts, links });
+}
+
+/** For hosts that have a cluster with resources. */
+async function keepCluster(
+  session: Session,
+  first: Facts,
+  request: Omit<Comparison, 'cib'>,
+): Promise<boolean> {
+  const { member, options } = request;
+  const refuse = (reasons: readonly string[]): false => {
+    for (const reason of reasons) session.error(reason);
+    return session.error(`${findErasureProblem(first.hosts)}; nothing was changed`);
+  };
+
+  const parsed = parseXml((await runOperation(session, member, { kind: 'read-last-cib' })).output);
+  if (!parsed.ok) return refuse([`${member.name}: cannot read the CIB`]);
+  const comparison = { ...request, cib: parsed.root };
+  const differences = await listDifferences(session, comparison);
+  if (differences.length > 0) return refuse(differences);
+
+  const missingSteps = listMissingSteps(comparison);
+  if (missingSteps.length === 0) {
+    session.info(`the cluster ${options.clusterName} exists already; nothing was changed`);
+    printStoppedNodes(session, first.hosts);
+    return true;
+  }
+
+  // The device for the disks of sbd is the only resource that an interrupted run can have left.
+  const configuration = readSbdConfiguration(parsed.root);
+  const isInterrupted = configuration.primitives.length === 1 && listDiskDevices(configuration).length === 1;
+  const canContinue = isInterrupted && isRunning(first, options, request.links);
+  return canContinue ? createCluster(session, first, request) : refuse(missingSteps);
+}
+
+/** Also completes the running cluster of an interrupted run. */
+async function createCluster(
+  session: Session,
+  first: Facts,
+  { options, hosts, links }: Pick<Comparison, 'options' | 'hosts' | 'links'>,
+): Promise<boolean> {
+  if (!(await checkAdminAddress(session, options))) return false;
+
+  const isRepeated = !options.erases && isRunning(first, options, links);
+  if (isRepeated) {
+    session.info(`the cluster ${options.clusterName} exists already`);
+    const otherTimes = compareTimes(parseDocument(first.hosts[0]?.configuration ?? '').document, options);
+    if (otherTimes !== undefined) return session.error(otherTimes);
+  }
+
   const files = isRepeated ? undefined : await prepareFiles(session, hosts, links, options);
   if (!isRepeated && files === undefined) return false;
   const unfitSbdHosts = await findUnfitSbdHosts(session, first, files, options);
   if (unfitSbdHosts === undefined) return false;
-  const goal = { files, unfitSbdHosts, isForced: options.isForced };
+  const goal = { files, unfitSbdHosts, erases: options.erases };
   const last = await withRunContext(session, context =>
     runSetup(session, context, {
       command: 'crm cluster init',
@@ -112,11 +158,6 @@ function isRunning(
       );
     })
   );
-}
-
-function isFast({ hosts }: Facts): boolean {
-  const { document } = parseDocument(hosts[0]?.configuration ?? '');
-  return formatDocument(applyTiming(document, 'fast')) === formatDocument(document);
 }
 
 /** Prints the errors. */
@@ -196,17 +237,11 @@ async function findHosts(
   return others === undefined ? undefined : [own, ...others];
 }
 
-/** With `--force`, the address may be that of the old cluster. Prints the error. */
-async function checkAdminAddress(
-  session: Session,
-  { adminAddress, isForced }: InitOptions,
-): Promise<boolean> {
-  if (adminAddress === undefined) return true;
-  if (isIP(adminAddress) === 0) return session.error(`--admin-ip: "${adminAddress}" is not an IP address`);
-  const isUsed =
-    !isForced &&
-    (await runOperation(session, LOCAL_HOST, { kind: 'ping', address: adminAddress })).status === 0;
-  return !isUsed || session.error(`--admin-ip: ${adminAddress} is already in use; nothing was changed`);
+/** With `--erase`, the address may be that of the old cluster. Prints the error. */
+async function checkAdminAddress(session: Session, { adminAddress, erases }: InitOptions): Promise<boolean> {
+  if (adminAddress === undefined || erases) return true;
+  const { status } = await runOperation(session, LOCAL_HOST, { kind: 'ping', address: adminAddress });
+  return status !== 0 || session.error(`--admin-ip: ${adminAddress} is already in use; nothing was changed`);
 }
 
 async function createAdminAddress(session: Session, first: Facts, address: string): Promise<boolean> {

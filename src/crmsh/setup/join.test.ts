@@ -24,9 +24,9 @@ function pretendUse(name: string, begin = /^/) {
   };
 }
 
-test('join --force stops the cluster of a used host, and then erases it', async () => {
+test('join --erase stops the cluster of a used host, and then erases it', async () => {
   const { crm, commands } = createModelShell(new ModelCluster(3), { on: 'node4', wrap: pretendUse('node4') });
-  const { status, output, errors } = await crm(`${JOIN} --force`);
+  const { status, output, errors } = await crm(`${JOIN} --erase`);
   assert.equal(status, 0, errors);
   assert.match(output, /Online: node1, node2, node3, node4/);
   assert.match(commands.join(), /node4: systemctl stop pacemaker.*node4: read -r configuration/s);
@@ -38,7 +38,7 @@ for (const [line, count, on, begin] of [
 ] as const)
   test(`"${line}" does not erase a host that has got resources since the first check`, async () => {
     const { crm, commands } = createModelShell(new ModelCluster(count), { on, wrap: pretendUse(on, begin) });
-    assert.match((await crm(line)).errors, /only --force erases it/);
+    assert.match((await crm(line)).errors, /only --erase deletes it/);
     assert.doesNotMatch(commands.join(), INSTALLATION);
   });
 

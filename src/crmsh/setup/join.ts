@@ -8,7 +8,6 @@ import {
   addNode,
   type CorosyncNode,
   getNextNodeId,
-  isNodeCalled,
   readNodes,
   removeNode,
 } from '../../core/corosync/configuration.ts';
@@ -17,7 +16,7 @@ import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { isInNetwork } from '../../observation/addresses.ts';
+import { type InterfaceAddress, isInNetwork } from '../../observation/addresses.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
 import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import {
@@ -27,16 +26,14 @@ import {
   giveJoinBack,
   hasJoined,
 } from '../../planning/procedures/setup/join-steps.ts';
-import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
 import type { Next, Situation } from '../../planning/procedures/setup/steps.ts';
 import { describeUnvoted, listUnvoted } from '../../planning/procedures/setup/units.ts';
 import { normalizeAddress } from '../../system/normalize-address.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import { withRunContext } from '../cib/client.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { runOperation, toHost } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
 import {
@@ -48,6 +45,13 @@ import {
   printOnlineNodes,
 } from './candidates.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
+import {
+  findEntry,
+  isEntryOf,
+  listStrangers,
+  printStoppedNodes,
+  readClusterFiles,
+} from './existing-cluster.ts';
 import { runSetup, surveyHosts } from './run-setup.ts';
 import { authorizeThrough, ensureAccess } from './ssh-access.ts';
 
@@ -56,7 +60,8 @@ export interface JoinOptions {
   readonly member: string;
   /** Interfaces or addresses of this host, one for each link. */
   readonly interfaces: readonly string[];
-  readonly isForced: boolean;
+  /** Replaces the cluster that this host has. */
+  readonly erases: boolean;
   readonly usesAgent: boolean;
 }
 
@@ -67,19 +72,28 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
   if (own === undefined || memberHost === undefined) return false;
   if (own.facts.addresses.length > 0 && isDeepStrictEqual(own.facts.addresses, memberHost.facts.addresses))
     return session.error(`${member} is this host; name a node of the cluster`);
-  const facts = checkHosts(session, [own, memberHost])
-    ? await awaitMember(session, own, memberHost)
-    : undefined;
-  if (facts === undefined) return false;
+  if (!checkHosts(session, [own, memberHost])) return false;
+  const first = session.accept(await surveyHosts(session, [own, memberHost], own.name));
+  if (first === undefined) return false;
+
   const parties = { own, member, memberHost };
+  const isKept = !options.erases && selectStates(first, [own]).some(({ hasResources }) => hasResources);
+  if (isKept && !(await checkMembership(session, first, parties, options))) return false;
+  if (isKept && !hasJoined(first, own)) {
+    session.info(`${own.name} is a node of this cluster already; nothing was changed`);
+    printStoppedNodes(session, first.hosts);
+    return true;
+  }
+
+  const facts = await awaitMember(session, first, parties);
+  if (facts === undefined) return false;
   if (hasJoined(facts, own)) {
     session.info(`${own.name} is a node of this cluster already`);
     const decide = (now: Situation) => awaitJoin(now, own);
     const setup = { command: formatCommand(own), first: facts, decide };
     return reportJoin(session, await withRunContext(session, context => runSetup(session, context, setup)));
   }
-  const problem = !options.isForced && findErasureProblem(selectStates(facts, [own]));
-  if (problem) return session.error(`${problem}; nothing was changed`);
+
   const cluster = (await confirmReplacement(session, [own]))
     ? await reachCluster(session, parties)
     : undefined;
@@ -91,13 +105,44 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
 
 const formatCommand = ({ name }: CandidateHost): string => `crm cluster join (on ${name})`;
 
-async function awaitMember(
+/** For a host that has a cluster with resources: it must be the cluster of the member. Prints the errors. */
+async function checkMembership(
   session: Session,
-  own: CandidateHost,
-  member: CandidateHost,
+  facts: Facts,
+  { own, memberHost }: Parties,
+  { interfaces }: JoinOptions,
+): Promise<boolean> {
+  const isMember = hasJoined(facts, own) || (await listStrangers(session, memberHost, [own])).length === 0;
+  if (!isMember) {
+    session.error(
+      `${own.name} and ${memberHost.name} do not have the same cluster; "crm corosync diff" compares their files, and "crm cluster remove" takes a node out`,
+    );
+    return session.error(`${findErasureProblem(selectStates(facts, [own]))}; nothing was changed`);
+  }
+
+  const { document } = parseDocument(own.facts.configuration);
+  const linkAddresses = [...(findEntry(document, own)?.addresses.values() ?? [])];
+  const unused = interfaces.find(
+    word =>
+      !selectAddresses(own.facts.addresses, word).some(({ address }) => linkAddresses.includes(address)),
+  );
+  return (
+    unused === undefined ||
+    session.error(
+      `${own.name} is a node of this cluster, but has no link on ${unused}; "crm corosync link add" adds one. Nothing was changed`,
+    )
+  );
+}
+
+/** `word`: an interface or an address. */
+const selectAddresses = (addresses: readonly InterfaceAddress[], word: string): readonly InterfaceAddress[] =>
+  addresses.filter(({ device, address }) => device === word || address === normalizeAddress(word));
+
+function awaitMember(
+  session: Session,
+  first: Facts,
+  { own, memberHost: member }: Parties,
 ): Promise<Facts | undefined> {
-  const first = session.accept(await surveyHosts(session, [own, member], own.name));
-  if (first === undefined) return undefined;
   const decide = (now: Situation): Next =>
     awaitCluster(now, { ...member, isConfigured: selectStates(now, [member]).every(isConfigured) });
   const setup = { command: formatCommand(own), first, outsider: own.name, markHosts: [], decide };
@@ -198,7 +243,7 @@ async function addOwnNode(
     files: { ...files, configuration },
     copy,
     isNew: position < 0,
-    isForced: options.isForced,
+    erases: options.erases,
   };
   const last = await runSetup(session, context, {
     command: formatCommand(own),
@@ -209,10 +254,6 @@ async function addOwnNode(
   });
   return reportJoin(session, last);
 }
-
-/** An entry without a name has the address in its place. */
-const isEntryOf = (node: CorosyncNode, { name, facts }: CandidateHost): boolean =>
-  isNodeCalled(node, name) || facts.addresses.some(({ address }) => address === node.name);
 
 interface AddressChoice {
   readonly interfaces: readonly string[];
@@ -238,9 +279,7 @@ function createNode(
     // An interface usually has addresses of both families. The member can have a name in place of an address.
     const family = isIP(memberAddress);
     const usable = facts.addresses.filter(({ address }) => family === 0 || isIP(address) === family);
-    const named = usable.filter(
-      ({ device, address }) => device === selected || address === normalizeAddress(selected ?? ''),
-    );
+    const named = selectAddresses(usable, selected ?? '');
     const found =
       (selected === undefined ? usable : named).find(candidate => isInNetwork(candidate, memberAddress)) ??
       named[0];
@@ -259,14 +298,4 @@ function createNode(
   // A host that was installed again gets back its entry.
   const id = nodes.find(node => isEntryOf(node, host))?.id ?? getNextNodeId(document);
   return { id, name, addresses };
-}
-
-/** Reads the shared files from a node. */
-async function readClusterFiles(session: Session, node: ClusterHost): Promise<ClusterFiles | Failure> {
-  const result = await runOperation(session, node, { kind: 'read-shared-files' });
-  const end = result.output.indexOf('\n');
-  if (result.status === 0) {
-    return { authkey: result.output.slice(0, end), configuration: result.output.slice(end + 1) };
-  }
-  return failWith(`${node.name} is not part of a cluster: ${describeFailure({ ...result, output: '' })}`);
 }

@@ -6,6 +6,7 @@ import { isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
 import {
   findQuorumDeviceHost,
+  formatQuorumDevice,
   hasQuorumDevice,
   type QuorumDevice,
   removeQuorumDevice,
@@ -32,11 +33,6 @@ import { runSetup, type Setup, surveyHosts } from './run-setup.ts';
 import { refuseMisfit } from './sbd/device-fit.ts';
 import { ensureAccess } from './ssh-access.ts';
 
-const formatDevice = (document: Section): string =>
-  ['host', 'port', 'algorithm', 'tie_breaker', 'tls']
-    .map(key => findValue(document, `quorum.device.net.${key}`))
-    .join();
-
 /** The host of `device` can have the form `USER@HOST`. A repetition repairs the nodes that lack the vote. */
 export async function addQuorumDevice(
   session: Session,
@@ -60,7 +56,7 @@ export async function addQuorumDevice(
   if (!reportFailures(session, first.hosts, checks, 'use a quorum device')) return false;
   const after = session.accept(chooseTimes(before, setQuorumDevice(before, { ...device, host }), timing));
   if (after === undefined) return false;
-  const isSame = formatDevice(after) === formatDevice(before);
+  const isSame = formatQuorumDevice(after) === formatQuorumDevice(before);
   const isNew = !hasQuorumDevice(before);
   const misfit = isNew ? await refuseMisfit(session, first, after) : undefined;
   if (misfit !== undefined) return session.error(misfit.message);

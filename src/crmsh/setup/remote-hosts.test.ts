@@ -29,6 +29,14 @@ test('add-remote does not take a host from another cluster without consent', asy
   assert.deepEqual(cluster.log, []);
 });
 
+test('add-remote does not take a node of a stopped cluster', async () => {
+  const { session, takeErrors, cluster, host } = createRemoteShell();
+  host.outputs = { ...host.outputs, hasResources: 'yes', configuration: cluster.readConfiguration('node1') };
+  assert.equal(await addRemoteHost(session, ADDITION), false);
+  assert.match(takeErrors(), /node4 is a node of a cluster with resources/);
+  assert.deepEqual(cluster.log, []);
+});
+
 for (const failing of ['write-remote-key', 'pack-folder', 'start-remote', 'await-port'])
   test(`add-remote creates no connection, whose failure would fence the host, if ${failing} fails`, async () => {
     const { session, takeErrors } = createRemoteShell(failing);

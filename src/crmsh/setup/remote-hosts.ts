@@ -25,6 +25,7 @@ import { LOCAL_HOST, runOnEach, runOperation, toHost } from '../hosts/operations
 import { printOutcome } from '../hosts/outcome.ts';
 import { REMOTE_UNIT } from '../hosts/scripts/remote.ts';
 import type { Session } from '../session/session.ts';
+import { isConfigured } from './candidates.ts';
 import { CERTIFICATE, readKey, shareKey, writeKey } from './remote-key.ts';
 import { connectRemoteNode, removeRemoteNode } from './remote-run.ts';
 import { copySecrets } from './secrets.ts';
@@ -34,7 +35,7 @@ const DEFAULT_PORT = String(REMOTE_PORT);
 
 const remotePort = probeSetting('PCMK_remote_port');
 const PROBES = {
-  ...selectProbes('name', 'units'),
+  ...selectProbes('name', 'units', 'hasResources', 'configuration'),
   remotePort,
   loadState: probeText(`systemctl show -P LoadState ${REMOTE_UNIT}`),
 };
@@ -111,6 +112,10 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
     twin !== undefined && `${address} is already the node ${twin}, whose services would stop`,
     ['pacemaker', 'corosync'].some(unit => activeUnits.includes(unit)) &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,
+    // That cluster may only be stopped. Its node would get the key of this one.
+    facts.hasResources &&
+      isConfigured(facts) &&
+      `${host} is a node of a cluster with resources; "crm cluster remove" takes it out`,
     facts.loadState !== 'loaded' &&
       `${host} has no unit ${REMOTE_UNIT}; install the package pacemaker-ts-remote or pacemaker-remote there`,
     needsWatchdog &&

@@ -4,7 +4,7 @@ import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
 import { adjustPings } from '../../core/corosync/pings.ts';
 import { findNodeByName } from '../../core/model/names.ts';
-import { describeSilence, selectStates } from '../../planning/procedures/setup/facts.ts';
+import { describeSilence, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import { listVoteWarnings } from '../../planning/procedures/setup/reconfigure.ts';
 import {
   decideRemoval,
@@ -20,16 +20,25 @@ import { withConfigurationLock } from './configuration-lock.ts';
 import { observeWithRetry } from './observation.ts';
 import { runSetup } from './run-setup.ts';
 
+interface Options extends RemovalOptions {
+  /** Allows to remove the last node of a cluster with resources. */
+  readonly erases: boolean;
+}
+
 export async function removeNodes(
   session: Session,
   names: readonly string[],
-  options: RemovalOptions,
+  options: Options,
 ): Promise<boolean> {
   for (const name of names) if (!(await removeOneNode(session, name, options))) return false;
   return true;
 }
 
-async function removeOneNode(session: Session, word: string, { isForced }: RemovalOptions): Promise<boolean> {
+async function removeOneNode(
+  session: Session,
+  word: string,
+  { isForced, erases }: Options,
+): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const nodes = readNodes(document);
@@ -38,9 +47,9 @@ async function removeOneNode(session: Session, word: string, { isForced }: Remov
   const position = findNodePosition(nodes, hosts, name);
   const listed = hosts[position];
   const others = hosts.filter(host => host !== listed);
-  if (listed !== undefined && listed.host === undefined && !isForced)
+  if (listed !== undefined && listed.host === undefined && !isForced && !(erases && others.length === 0))
     return session.error(
-      `${listed.name} is this host; to remove it${others.length === 0 ? ' and the cluster' : ''}, add --force`,
+      `${listed.name} is this host; to remove it${others.length === 0 ? ' and the cluster, add --erase' : ', add --force'}`,
     );
   const target = listed?.host !== undefined && user !== undefined ? { ...listed, host: word } : listed;
   const outsider = others.length > 0 ? target?.name : undefined;
@@ -53,6 +62,11 @@ async function removeOneNode(session: Session, word: string, { isForced }: Remov
   const silent = first.silentHosts.find(host => host.name !== node.name);
   if (silent !== undefined || first.hosts.length === 0)
     return session.error(`${first.silentHosts.map(describeSilence).join('; ')}; nothing was changed`);
+
+  // The configuration ends with the last node.
+  const erasure = others.length === 0 && !erases ? findErasureProblem(first.hosts) : undefined;
+  if (erasure !== undefined) return session.error(`${erasure}; nothing was changed`);
+
   const change = {
     hosts: selectStates(first, others),
     document: listed ? adjustPings(removeNode(document, position), { before: document }) : document,

@@ -57,9 +57,8 @@ const BAD_TEXT = answer(/^node3: check-corosync/, { status: 3, output: 'parse er
 
 /** The cluster has three nodes unless `count` is given, and `shop` runs on the last. `state` prepares it. */
 const REFUSALS = [
-  ['cluster init -y -N node2', /resources is already running on node1, node2, and only --force/],
-  ['cluster init -y -N node2', /already running on node2,/, NEW],
-  ['cluster init -N node2', /node2 is already part of a cluster \(node1, /, { ...NEW, state: [stopAll] }],
+  ['cluster init sbd -S --erase', /takes no --erase/],
+  ['cluster init --erase -N node2', /node2 is already part of a cluster/, { ...NEW, state: [stopAll] }],
   [
     'cluster init -N node2,node3',
     /cannot connect to node3 over ssh: No route/,
@@ -117,7 +116,7 @@ const REFUSALS = [
   [JOIN, /2 votes and need 3/, { ...NEW, state: [stopNode('node2')] }],
   [
     JOIN,
-    /only --force erases it/,
+    /only --erase deletes it/,
     { ...NEW, ...editOutput(/inactive (pacemaker.*hasResources --\n)/s, 'active $1yes') },
   ],
   [
@@ -272,7 +271,8 @@ test('a host that was installed again gets its node id back, and a stopped node 
   cluster.erase(cluster.host('node1'));
   await succeed(cluster, 'cluster join -c node2');
   assert.deepEqual(listNodes(cluster, 'node3'), ['1 node1', '2 node2', '3 node3']);
-  for (const verb of ['disable', 'stop', 'join -y -c node2']) await succeed(cluster, `cluster ${verb}`);
+  for (const verb of ['disable', 'stop', 'join -y --erase -c node2'])
+    await succeed(cluster, `cluster ${verb}`);
   assert.equal(cluster.host('node1').enabled.size, 0);
 });
 
@@ -310,7 +310,7 @@ test('remove deletes a running node, a fenced one, this host, and the last node'
   assert.match(cluster.readConfiguration('node1'), /two_node: 1/);
   await succeed(cluster, 'cluster remove -y -F node1');
   assert.deepEqual([...cluster.cib.nodes.keys()], ['node4']);
-  await succeed(cluster, 'cluster remove -y -F node4', NEW);
+  await succeed(cluster, 'cluster remove -y --erase node4', NEW);
   assert.deepEqual([...cluster.files.keys()], [`node3:${COROSYNC_CONF}`]);
 });
 
@@ -391,13 +391,13 @@ test('with a fenced host, stop --all succeeds although one query is lost', async
   }
 });
 
-test('join refuses a used host before its first step, and init erases a cluster with --force', async () => {
+test('join refuses a used host before its first step, and init erases a cluster with --erase', async () => {
   const cluster = new ModelCluster(3);
   const used = { ...NEW, ...editOutput(/inactive (pacemaker.*hasResources --\n)/s, 'active $1yes') };
   const { crm, commands } = createModelShell(cluster, used);
   assert.equal((await crm(JOIN)).status, 1);
   assert.doesNotMatch(commands.join(), /<procedure/);
-  await succeed(cluster, 'cluster init -y --force -N node2,node3');
+  await succeed(cluster, 'cluster init -y --erase -N node2,node3');
   assert.ok(!cluster.cib.hasShop);
 });
 

@@ -97,7 +97,7 @@ test('an init that fails before it erases the old cluster enables its sbd again'
   const cluster = new ModelCluster(3, { sbd: 'SBD_WATCHDOG_TIMEOUT=15\n' });
   const wrap = run => async command =>
     formatCall(command) === 'node3: unit disable sbd' ? { status: 1, output: '', errors: '' } : run(command);
-  const line = 'cluster init -y -F -N node2,node3 --qnetd-hostname witness';
+  const line = 'cluster init -y --erase -N node2,node3 --qnetd-hostname witness';
   assert.equal((await createModelShell(cluster, { wrap }).crm(line)).status, 1);
   assert.deepEqual(
     cluster.online.map(({ enabled }) => enabled.has('sbd')),

@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import { lookUp } from '../../../core/base/table.ts';
-import { PROCEDURE_PROPERTY } from '../../../core/cib/procedure-records.ts';
 import type { Timing } from '../../../core/corosync/timing.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { attribute } from '../../../core/xml/element.ts';
@@ -18,7 +17,14 @@ import { DISK_TIMEOUTS } from '../../hosts/scripts/sbd.ts';
 import { parseStartDelay } from '../../hosts/start-delay.ts';
 import type { Session } from '../../session/session.ts';
 import { withMarkOnHosts } from '../marks.ts';
-import { getOptionName, listDiskDevices, readSbdCluster, type SbdCluster } from './cluster.ts';
+import {
+  getOptionName,
+  isUnfinished,
+  listDiskDevices,
+  readSbdCluster,
+  type SbdCluster,
+  usesSbd,
+} from './cluster.ts';
 import { readDiskHeader, type SbdHost, warnOfSbdProblems } from './hosts.ts';
 import { restartCluster } from './restart.ts';
 import {
@@ -75,27 +81,17 @@ export async function initializeSbd(
   );
 }
 
-export const isUnfinished = ({ properties }: SbdCluster): boolean => properties.has(PROCEDURE_PROPERTY);
-
 /** Whether all nodes run sbd with these devices, and the cluster fences with it. */
 export function isSetUp(
   cluster: SbdCluster,
   { watchdog, disks }: Pick<SbdSetup, 'watchdog' | 'disks'>,
 ): boolean {
-  const { hosts, properties } = cluster;
-  const isUsed =
-    disks.length > 0
-      ? listDiskDevices(cluster).length > 0
-      : properties.has(getOptionName(cluster, 'watchdog-timeout'));
   const runs = (host: SbdHost) =>
     host.isActive && getWatchdog(host) === watchdog && isDeepStrictEqual(host.settings.disks, disks);
-  return (
-    isUsed &&
-    isTrue(properties.get(getOptionName(cluster, 'enabled')) ?? 'true') &&
-    !isUnfinished(cluster) &&
-    hosts.every(runs)
-  );
+  return usesSbd(cluster, disks) && cluster.hosts.every(runs);
 }
+
+export const isDriverName = (watchdog: string): boolean => /^\w[\w-]*$/.test(watchdog);
 
 /** Loads the driver, if `name` is one. Returns the device. */
 async function prepareWatchdog(
@@ -103,7 +99,7 @@ async function prepareWatchdog(
   { hosts }: SbdCluster,
   name: string,
 ): Promise<string | undefined> {
-  if (!/^\w[\w-]*$/.test(name)) return name;
+  if (!isDriverName(name)) return name;
   const loaded = await performOperation(
     session,
     hosts,

@@ -1,10 +1,12 @@
 /** The cluster, as the commands for `sbd` need it. */
 
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
+import { PROCEDURE_PROPERTY } from '../../../core/cib/procedure-records.ts';
 import { sectionOf } from '../../../core/cib/sections.ts';
 import { readNodes } from '../../../core/corosync/configuration.ts';
 import type { Section } from '../../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../../core/corosync/times.ts';
+import { isTrue } from '../../../core/model/boolean.ts';
 import { attribute, walk, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
 import { describeFailure } from '../../../system/ssh/host-command.ts';
@@ -13,15 +15,18 @@ import { LOCAL_HOST, runOperation } from '../../hosts/operations.ts';
 import type { Session } from '../../session/session.ts';
 import { inspectSbdHosts, type SbdHost } from './hosts.ts';
 
-export interface SbdCluster {
+export interface SbdConfiguration {
+  readonly properties: ReadonlyMap<string, string>;
+  readonly primitives: readonly XmlElement[];
+}
+
+export interface SbdCluster extends SbdConfiguration {
   /** This host is first. */
   readonly hosts: readonly [SbdHost, ...SbdHost[]];
   /** Seconds for which the quorum can be undecided while the quorum device is queried. 0 without such a device. */
   readonly quorumDeviceTimeout: number;
   /** Seconds until Corosync has formed a membership without a lost node. */
   readonly detectionTime: number;
-  readonly properties: ReadonlyMap<string, string>;
-  readonly primitives: readonly XmlElement[];
 }
 
 /** Needs all hosts and the CIB. */
@@ -41,14 +46,16 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | Fai
   const cib = parseXml(result.output);
   if (result.status !== 0 || !cib.ok)
     return failWith(`the cluster must run on this host: ${describeFailure(result)}`);
+  return { hosts: [first, ...others], ...readClusterTimes(document), ...readSbdConfiguration(cib.root) };
+}
+
+export function readSbdConfiguration(cib: XmlElement): SbdConfiguration {
   const findAll = (section: 'crm_config' | 'resources', name: string) =>
-    [sectionOf(cib.root, section) ?? []]
+    [sectionOf(cib, section) ?? []]
       .flat()
       .flatMap(root => [...walk(root)])
       .filter(element => element.name === name);
   return {
-    hosts: [first, ...others],
-    ...readClusterTimes(document),
     properties: new Map(
       findAll('crm_config', 'nvpair').map(pair => [
         attribute(pair, 'name') ?? '',
@@ -70,7 +77,7 @@ export function readClusterTimes(
 }
 
 /** Ids of the fence devices that write to the disks. */
-export const listDiskDevices = ({ primitives }: SbdCluster): readonly string[] =>
+export const listDiskDevices = ({ primitives }: SbdConfiguration): readonly string[] =>
   primitives
     .filter(primitive => attribute(primitive, 'type') === 'fence_sbd')
     .map(primitive => attribute(primitive, 'id') ?? '');
@@ -79,5 +86,18 @@ export const listDiskDevices = ({ primitives }: SbdCluster): readonly string[] =
 type FencingOption = 'enabled' | 'timeout' | 'watchdog-timeout';
 
 /** The name under which the CIB has the option, or should get it. */
-export const getOptionName = ({ properties }: SbdCluster, option: FencingOption): string =>
+export const getOptionName = ({ properties }: SbdConfiguration, option: FencingOption): string =>
   properties.has(`fencing-${option}`) ? `fencing-${option}` : `stonith-${option}`;
+
+export const isUnfinished = ({ properties }: SbdConfiguration): boolean => properties.has(PROCEDURE_PROPERTY);
+
+/** Whether the CIB fences with sbd: by its disks, or without any by the watchdogs. */
+export function usesSbd(configuration: SbdConfiguration, disks: readonly string[]): boolean {
+  const { properties } = configuration;
+  const hasMeans =
+    disks.length > 0
+      ? listDiskDevices(configuration).length > 0
+      : properties.has(getOptionName(configuration, 'watchdog-timeout'));
+  const isEnabled = isTrue(properties.get(getOptionName(configuration, 'enabled')) ?? 'true');
+  return hasMeans && isEnabled && !isUnfinished(configuration);
+}

@@ -73,12 +73,12 @@ export const listIds = (resources: readonly ResourceStatus[]): readonly string[]
   ...new Set(resources.map(({ id }) => id.replace(/:\d+$/, ''))),
 ];
 
-/** `-y` is not enough: a provisioning script may run a second time. */
+/** Neither `-y` nor `--force` is enough: a provisioning script may run a second time, also while the cluster is stopped. */
 export function findErasureProblem(hosts: readonly HostState[]): string | undefined {
-  const used = hosts.filter(host => host.hasResources && !isStopped(host, 'pacemaker'));
+  const used = hosts.filter(({ hasResources }) => hasResources);
   return used.length === 0
     ? undefined
-    : `a cluster with resources is already running on ${listNames(used)}, and only --force erases it`;
+    : `a cluster with resources exists on ${listNames(used)}, and only --erase deletes it`;
 }
 
 export const listRemoteResets = (status: ClusterStatus): readonly string[] =>

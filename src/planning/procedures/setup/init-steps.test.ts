@@ -20,7 +20,7 @@ test("a repeated init keeps the administrator's defaults", () => {
     cib: load(ONLINE.cib, 'rsc_defaults resource-stickiness=0'),
     now: ONLINE.now,
   });
-  assert.equal(decideInit(observe({ status }), { files: undefined, isForced: false }), undefined);
+  assert.equal(decideInit(observe({ status }), { files: undefined, erases: false }), undefined);
 });
 
 const stopUnit = (unit: string) => ({ kind: 'unit', verb: 'stop', unit });

@@ -25,7 +25,7 @@ interface InitGoal {
   readonly files: ClusterFiles | undefined;
   /** Their `sbd` must not start with the new cluster. */
   readonly unfitSbdHosts: readonly ClusterHost[];
-  readonly isForced: boolean;
+  readonly erases: boolean;
 }
 
 export const decideInit = (now: Situation, goal: InitGoal): Next =>
@@ -43,10 +43,10 @@ export function giveInitBack(now: Situation, taken: Past<Action>, first: Facts):
 const hasEnabledSbd = ({ enabledUnits }: HostState): boolean => enabledUnits.includes('sbd');
 
 /** The nodes of an old cluster all stop their services before one leaves Corosync. */
-function installAll(now: Situation, { files, unfitSbdHosts, isForced }: InitGoal): Next {
+function installAll(now: Situation, { files, unfitSbdHosts, erases }: InitGoal): Next {
   if (files === undefined || hasTried(now, INSTALL)) return undefined;
   return (
-    refuseIf(!isForced && findErasureProblem(now.hosts)) ??
+    refuseIf(!erases && findErasureProblem(now.hosts)) ??
     stopUnit(now, now.hosts, 'pacemaker') ??
     pursue(now, { ...DISABLE_SBD, hosts: selectStates(now, unfitSbdHosts).filter(hasEnabledSbd) }) ??
     performOnce(now, { ...INSTALL, files, hosts: now.hosts })

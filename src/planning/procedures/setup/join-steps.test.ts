@@ -43,7 +43,7 @@ test('a node that joins again keeps its disabled start at boot, and any other ho
     const unchanged = { hosts: [], document: parseDocument(N1.configuration).document };
     const [copy, node] = [{ kind: 'copy-to-node' }, { name: 'n3', id: 3 }];
     const now = observe({ hosts }, copy, { kind: 'reload-corosync' });
-    return decideJoin(now, { node, change: unchanged, files: N1, copy })?.action.enabledUnits;
+    return decideJoin(now, { node, change: unchanged, files: N1, copy, erases: true })?.action.enabledUnits;
   };
   assert.deepEqual(listEnabled({}), []);
   assert.deepEqual(listEnabled({ hasResources: false }), UNITS);

@@ -32,7 +32,7 @@ interface Goal {
   readonly copy: Task<'copy-to-node'>;
   /** corosync.conf had no entry for this host. */
   readonly isNew: boolean;
-  readonly isForced: boolean;
+  readonly erases: boolean;
 }
 
 /** Another cluster can have the same ids, and a cloned host the same name. */
@@ -58,7 +58,7 @@ export const awaitJoin = (now: Situation, node: ClusterHost): Next => awaitOnlin
 export const decideJoin = (now: Situation, goal: Goal): Next =>
   hasTried(now, INSTALL) ? (awaitJoin(now, goal.node) ?? awaitVotes(now, [goal.node])) : install(now, goal);
 
-function install(now: Situation, { node, change, files, copy, isForced }: Goal): Next {
+function install(now: Situation, { node, change, files, copy, erases }: Goal): Next {
   const own = expectDefined(findNodeByName(now.hosts, node.name), 'this host');
   // A node that only joins again keeps its choice for the boot.
   const enabledUnits =
@@ -66,7 +66,7 @@ function install(now: Situation, { node, change, files, copy, isForced }: Goal):
   const hasTwin = now.attempts.length === 0 && now.votes?.members.has(node.id ?? 0) && !isMember(now, own);
   return (
     refuseIf(hasTwin && `another host is a member with the name ${node.name}`) ??
-    refuseIf(!isForced && findErasureProblem([own])) ??
+    refuseIf(!erases && findErasureProblem([own])) ??
     checkChange(now, change) ??
     performOnce(now, copy) ??
     stopUnit(now, [own], 'pacemaker') ??
