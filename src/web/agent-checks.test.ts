@@ -118,7 +118,7 @@ test("a plan names a stop timeout below the unit's limit, and the advice for tha
     });
     return body.risks.map(({ message }) => message).join('\n');
   };
-  assert.match(await listRisks(''), /systemd on \w+ gives a 300 s to stop, but its stop timeout is 20 s/);
+  assert.match(await listRisks(''), /systemd on \w+ gives a 300 s to stop, but its stop timeout is 120 s/);
 
   const { advice } = (await call('GET agents/systemd:echo@a')).body;
   const { timeout } = advice.operations.find(({ name }) => name === 'stop');

@@ -1,4 +1,4 @@
-/** A unit needs 25 s to save at its stop, which is more than the cluster's own default. Only node2 has a long limit for it. */
+/** A unit needs 25 s to save at its stop, which is more than Pacemaker's default. Only node2 has a long limit for it. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
@@ -50,20 +50,30 @@ testOnHosts('a unit that stops slowly', 2, async (hosts, context) => {
     assert.match(await run('crm configure show shop-unit'), /start timeout=250s.*stop timeout=310s/s);
   });
 
-  await context.test(
-    'is named by the risks and the health after a load, until their command has run',
-    async () => {
-      const finding = /gives loaded 300 s to stop, but its stop timeout is 20 s.*"(crm configure .*?)"/;
-      const statement = 'primitive loaded systemd:slow@loaded op monitor interval=10s';
-      assert.match(await run(`echo ${statement} | crm --wait configure load update -`), finding);
+  await context.test('saves without a fencing if cibadmin has written it without a timeout', async () => {
+    await run('crm configure delete saver');
+    await hosts.executeOnAll('rm -f /var/lib/saved');
+    await run(`cibadmin -C -o resources -X '<primitive id="plain" class="systemd" type="saver"/>'
+      crm_resource --wait && crm_resource --restart --resource plain`);
 
-      const [, command = ''] =
-        finding.exec(await run('crm cluster health || true')) ?? assert.fail('no finding');
-      assert.match(await run('crm_mon -s || true'), /WARN.*loaded/);
+    const host = (await run('crm_resource --locate --quiet --resource plain')).trim();
+    await hosts.executeOnAll('test -e /run/same-boot');
+    assert.match(await hosts.execute(host, 'cat /var/lib/saved'), /saved/);
+    assert.doesNotMatch(await run('crm_mon -1'), /Failed/);
+  });
 
-      await run(command);
-      assert.doesNotMatch(await run('crm_mon -s || true'), /loaded/);
-      assert.doesNotMatch(await run('crm cluster health || true'), /stop timeout/);
-    },
-  );
+  await context.test('is refused in a load, and otherwise named by the health until its command has run', async () => {
+    const statement = 'primitive loaded systemd:slow@loaded op monitor interval=10s';
+    const refusal = await run(`! echo ${statement} | crm configure load update -`);
+    assert.match(refusal, /gives loaded 300 s to stop, but its stop timeout is 120 s.*op stop timeout=310s/);
+
+    await run(`echo ${statement} | crm --force --wait configure load update -`);
+    const finding = /gives loaded 300 s to stop, but its stop timeout is 120 s.*"(crm configure .*?)"/;
+    const [, command = ''] = finding.exec(await run('crm cluster health || true')) ?? assert.fail('no finding');
+    assert.match(await run('crm_mon -s || true'), /WARN.*loaded/);
+
+    await run(command);
+    assert.doesNotMatch(await run('crm_mon -s || true'), /loaded/);
+    assert.doesNotMatch(await run('crm cluster health || true'), /stop timeout/);
+  });
 });

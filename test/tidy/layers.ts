@@ -114,6 +114,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/scheduler',
     'core/report',
     'core/operation-history',
+    'core/transition',
     'core/corosync',
     'core/postgresql',
     'core/events',

@@ -53,7 +53,7 @@ test('a unit that the cluster does not manage is left alone', () => {
 test('the units of a unique clone have the number of their instance', () =>
   assert.deepEqual(listIds(`<clone id="all">${group(DISK, unit('db'))}</clone>`, 'disk:1'), ['db:1']));
 
-test('the timeout is that of the unit, else of its template, else of op_defaults, else 20 s', () => {
+test('the timeout is that of the unit, else of its template, else of op_defaults, else 120 s, or 20 s beside a ticket', () => {
   const resources = `<template id="t" class="systemd" type="t">${stop('2min')}</template>${group(
     DISK,
     `<primitive id="own" template="t">${stop('3min')}</primitive>`,
@@ -66,5 +66,6 @@ test('the timeout is that of the unit, else of its template, else of op_defaults
     listTimeouts(`<op_defaults>${meta('timeout', '60')}</op_defaults>`),
     [60_000, 120_000, 180_000],
   );
-  assert.equal(listTimeouts()[0], 20_000);
+  assert.equal(listTimeouts()[0], 120_000);
+  assert.equal(listTimeouts('<constraints><rsc_ticket id="t1" rsc="disk" ticket="a"/></constraints>')[0], 20_000);
 });

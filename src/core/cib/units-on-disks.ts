@@ -13,10 +13,10 @@
 import { type Duration, milliseconds } from '../base/time.ts';
 import { parseBoolean } from '../model/boolean.ts';
 import { isManaged } from '../model/executor-options.ts';
-import { parseIntervalOrZero, parseOperationTimeout } from '../model/interval.ts';
+import { DEFAULT_TIMEOUT, parseIntervalOrZero, parseValidTimeout, UNTYPED_STOP_TIMEOUT } from '../model/interval.ts';
 import { isFileSystem, mayBeUnit } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
-import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
+import { attribute, child, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
 import { idIndexOf, resolveReference } from './id-index.ts';
 import { addNvpairs } from './nvpairs.ts';
 import { findResourcePart } from './resource-index.ts';
@@ -95,5 +95,8 @@ function readStopTimeout(cib: XmlElement, { expanded, agent }: Member, time: Rul
   for (const source of [stop, sectionOf(cib, 'op_defaults')])
     if (source !== undefined) addNvpairs(meta, source, { setName: 'meta_attributes', context, ids });
 
-  return parseOperationTimeout((stop && attribute(stop, 'timeout')) ?? meta.get('timeout'));
+  // The stop that follows the loss of a ticket waits for this one. Only the scheduler's thread knows which units depend on a ticket.
+  const hasTickets = child(sectionOf(cib, 'constraints') ?? cib, 'rsc_ticket') !== undefined;
+  const typed = parseValidTimeout((stop && attribute(stop, 'timeout')) ?? meta.get('timeout'));
+  return typed ?? (hasTickets ? DEFAULT_TIMEOUT : UNTYPED_STOP_TIMEOUT);
 }

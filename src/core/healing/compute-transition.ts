@@ -1,6 +1,7 @@
 /** The answer to the effect `compute-transition`, for the host and the simulator. */
 import { earliest } from '../base/time.ts';
 import type { ComputedTransition } from '../daemons/contract.ts';
+import { extendUntypedStops } from '../health/untyped-stops.ts';
 import { describeDecisions } from '../report/simulation/decisions.ts';
 import { followServices } from './follow-services.ts';
 import type { Healing } from './heal.ts';
@@ -8,7 +9,7 @@ import { deferRepeatedProbes } from './probes.ts';
 
 export function describeTransition({ plan, notes, clearings, deadline }: Healing): ComputedTransition {
   const { problems } = plan;
-  const graph = deferRepeatedProbes(plan);
+  const graph = extendUntypedStops(plan.status, deferRepeatedProbes(plan));
   const services = followServices(plan);
   const recheckAt = earliest(graph.recheckAt, deadline, services.deadline);
   return {

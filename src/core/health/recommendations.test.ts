@@ -18,9 +18,9 @@ const recommend = (status, events) => [...recommendTimeouts(status, events).valu
 
 test('the longest runs of all operations of a resource share a line', () =>
   assert.deepEqual(
-    recommend(state({}, ['n1 web stop 0 12000', 'n2 web stop 0 15000', 'n3 web start 0 16000']), []),
+    recommend(state({}, ['n1 web stop 0 12000', 'n2 web stop 0 65000', 'n3 web start 0 16000']), []),
     [
-      'timeout=50s for the stop of web: it took 15 s on n2, and has 20 s; a stop that times out can get the node fenced; timeout=50s for the start of web: it took 16 s on n3, and has 20 s',
+      'timeout=200s for the stop of web: it took 65 s on n2, and has 120 s; a stop that times out can get the node fenced; timeout=50s for the start of web: it took 16 s on n3, and has 20 s',
     ],
   ));
 
@@ -61,13 +61,13 @@ test('the predicted restart includes the repetitions of the monitor and of the s
     noticeMs: 10_000,
     slowestNoticeMs: 30_000,
     restartMs: 400,
-    slowestRestartMs: 40_000,
+    slowestRestartMs: 140_000,
   });
   assert.deepEqual(predict({ 'early-monitor': 'true', 'monitor-retries': '2', 'stop-escalation': 'kill' }), {
     noticeMs: 0,
     slowestNoticeMs: 80_000,
     restartMs: 400,
-    slowestRestartMs: 74_000,
+    slowestRestartMs: 274_000,
   });
 });
 

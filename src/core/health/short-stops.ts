@@ -1,23 +1,58 @@
-/** A stop timeout below the unit's own limit: the cluster would fence a host whose program still saves its data. */
+/** A stop with less time than its unit or its agent asks for: the cluster would fence a host whose program still saves its data. */
 
 import { formatSeconds } from '../base/duration-text.ts';
-import { getLeastStopTimeout, type UnitLimits } from '../model/unit-limits.ts';
+import { getLeastStopTimeout, getStopTimeout, type UnitLimits } from '../model/unit-limits.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { hasGivenStopTimeout } from '../status/operation-timeouts.ts';
+import { readTimeout } from './timing.ts';
+import { isBelowTicket } from './untyped-stops.ts';
 
-interface Stop {
+export interface Stop {
   readonly id: string;
   readonly timeoutMs: number;
+  /** The operation, its template or `op_defaults` has the timeout. */
+  readonly isTyped?: boolean;
+  readonly isBelowTicket?: boolean;
+  /** The cluster does not have the resource yet, so no command can change it. */
+  readonly isNew?: boolean;
   /** The host with these limits, unless its name precedes the sentence. */
   readonly host?: string;
 }
 
-/** A sentence without its full stop, or nothing if the timeout is enough. */
-export function describeShortStop({ id, timeoutMs, host }: Stop, limits: UnitLimits): string | undefined {
-  if (timeoutMs >= getLeastStopTimeout(limits) * 1000) return undefined;
+export const readStop = (status: ClusterStatus, id: string, resource: ResourceStatus): Stop => ({
+  id,
+  timeoutMs: readTimeout(status, resource, { operation: 'stop', interval: 0 }),
+  isTyped: hasGivenStopTimeout(status, resource),
+  isBelowTicket: isBelowTicket(status, resource),
+});
 
-  const systemd = host === undefined ? 'systemd' : `systemd on ${host}`;
+/** A sentence without its full stop, or nothing if the timeout is enough. */
+export function describeShortStop(stop: Stop, limits: UnitLimits): string | undefined {
+  if (stop.timeoutMs >= getLeastStopTimeout(limits) * 1000) return undefined;
+
+  const systemd = stop.host === undefined ? 'systemd' : `systemd on ${stop.host}`;
   const limit = Number.isFinite(limits.stop) ? formatSeconds(limits.stop * 1000) : 'any time';
-  return (
-    `${systemd} gives ${id} ${limit} to stop, but its stop timeout is ${formatSeconds(timeoutMs)}, so a slow stop gets the node fenced; ` +
-    `"crm configure default-timeouts ${id}" raises it`
-  );
+  return `${systemd} gives ${stop.id} ${limit} to stop, ${describeShortage(stop, getStopTimeout(limits))}`;
+}
+
+/** The same for the timeout in the metadata of an agent. That is only an advice, so a typed timeout goes before it. */
+export function describeIgnoredAdvice(stop: Stop, advisedMs: number): string | undefined {
+  if (stop.isTyped || stop.timeoutMs >= advisedMs) return undefined;
+
+  const advice = `the agent of ${stop.id} advises ${formatSeconds(advisedMs)} for a stop`;
+  return `${advice}, ${describeShortage(stop, Math.ceil(advisedMs / 1000))}`;
+}
+
+const describeShortage = (stop: Stop, neededSeconds: number): string =>
+  `but its stop timeout is ${formatSeconds(stop.timeoutMs)}, so a slow stop gets the node fenced; ${describeRemedy(stop, neededSeconds)}`;
+
+function describeRemedy({ id, isBelowTicket, isNew }: Stop, neededSeconds: number): string {
+  // With the time that the service asks for, it could still run when booth has granted its ticket to the other site.
+  if (isBelowTicket) {
+    const example = isNew ? 'op stop timeout=30s' : `crm configure set ${id}.stop.timeout 30s`;
+    return `it depends on a ticket, so type a timeout within booth's acquire-after, as in "${example}"`;
+  }
+  return isNew
+    ? `give its primitive "op stop timeout=${neededSeconds}s"`
+    : `"crm configure default-timeouts ${id}" raises it`;
 }

@@ -13,6 +13,7 @@ import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts'
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { findOperation, readOperationMeta } from '../status/operations.ts';
 import { describeShortConsensus, getWatchdogWait, listBrokenConditions } from './unsafe-times.ts';
+import { findUntypedStopTimeout } from './untyped-stops.ts';
 
 /** The times that are not in the CIB, in milliseconds. */
 export interface HostTimes {
@@ -171,7 +172,10 @@ export function readTimeout(
   resource: ResourceStatus,
   { operation: name = '', interval }: Pick<OperationRecord, 'operation' | 'interval'>,
 ): number {
-  const config = findOperation(resource, name, interval, { includeDisabled: false })?.xml;
+  const untyped = name === 'stop' ? findUntypedStopTimeout(status, resource) : undefined;
+  if (untyped !== undefined) return untyped;
+
+  const config = findOperation(resource, name, interval, { includeDisabled: name === 'stop' })?.xml;
   const parameters = () => readParameters(status, resource, undefined);
   return Number(readOperationMeta(status, resource, { name, interval, config, parameters }).get('timeout'));
 }

@@ -61,10 +61,15 @@ export function isMisreadDuration(text: string): boolean {
 }
 
 export const MAX_TIMEOUT = 0x7fff_ffff;
-const DEFAULT_TIMEOUT = 20_000;
+export const DEFAULT_TIMEOUT = milliseconds(20_000);
+/** More than the 90 s that systemd gives a unit, and as much as the agents of databases advise: see `health/untyped-stops.ts`. */
+export const UNTYPED_STOP_TIMEOUT = milliseconds(120_000);
 
 /** A missing or invalid timeout is the default one. */
-export function parseOperationTimeout(text: string | undefined): Duration {
+export const parseOperationTimeout = (text: string | undefined): Duration =>
+  parseValidTimeout(text) ?? DEFAULT_TIMEOUT;
+
+export function parseValidTimeout(text: string | undefined): Duration | undefined {
   const value = parseDuration(text ?? '');
-  return milliseconds(value === undefined || value <= 0 ? DEFAULT_TIMEOUT : Math.min(value, MAX_TIMEOUT));
+  return value === undefined || value <= 0 ? undefined : milliseconds(Math.min(value, MAX_TIMEOUT));
 }

@@ -2,6 +2,7 @@
 
 import { lookUp } from '../base/table.ts';
 import { getFencingLimit } from '../health/timing.ts';
+import { extendUntypedStop } from '../health/untyped-stops.ts';
 import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts';
 import { parseInterval } from '../model/interval.ts';
 import { readClusterOption } from '../model/options/registry.ts';
@@ -119,7 +120,7 @@ function describeAction(
     (operation === 'notify' ? lookUp(durations, `${resource} ${notification}`) : undefined) ??
     lookUp(durations, `${resource} ${operation}`) ??
     findDuration(status, action);
-  const timeout = getMeta('timeout');
+  const timeout = readActionTimeout(action, status);
   const durationMs = measured ?? (isChanging(action) ? Number(timeout ?? status.options.fencingTimeout) : 0);
   return {
     key,
@@ -131,11 +132,15 @@ function describeAction(
   };
 }
 
+const readActionTimeout = (action: GraphAction, status: ClusterStatus): string | undefined =>
+  getActionAttribute(extendUntypedStop(status, action), 'CRM_meta_timeout');
+
 /** The timeout of an operation, for all its runs. */
-export function getOperationLimit(action: GraphAction, { resourceById }: ClusterStatus): number {
+export function getOperationLimit(action: GraphAction, status: ClusterStatus): number {
+  const { resourceById } = status;
   const id = action.resource?.id ?? '';
   const resource = resourceById.get(id) ?? resourceById.get(`${id}:0`);
-  const timeoutMs = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? 0);
+  const timeoutMs = Number(readActionTimeout(action, status) ?? 0);
   return resource === undefined
     ? timeoutMs
     : extendTimeout(action.operation, timeoutMs, readExecutorOptions(resource.meta));

@@ -1,8 +1,9 @@
 /** Where the timeout of an operation comes from. */
 
-import { attribute } from '../xml/element.ts';
+import { parseValidTimeout } from '../model/interval.ts';
 import type { ClusterStatus, ResourceStatus } from './cluster-status.ts';
 import { readAttributeSets } from './configuration/attribute-sets.ts';
+import { findOperation, readOwnMeta } from './operations.ts';
 
 /** The timeout that `op_defaults` has for this operation, by its rules. */
 export function findDefaultTimeout(
@@ -15,7 +16,10 @@ export function findDefaultTimeout(
   return meta.get('timeout');
 }
 
-/** Otherwise the stop has the cluster's own default. */
-export const hasGivenStopTimeout = (status: ClusterStatus, resource: ResourceStatus): boolean =>
-  resource.operations.some(({ name, xml }) => name === 'stop' && attribute(xml, 'timeout') !== undefined) ||
-  findDefaultTimeout(status, resource, { name: 'stop', interval: 0 }) !== undefined;
+/** Whether the stop has a valid timeout from the configuration. The scheduler also reads that of a disabled operation. */
+export function hasGivenStopTimeout(status: ClusterStatus, resource: ResourceStatus): boolean {
+  const operation = { name: 'stop', interval: 0 };
+  const config = findOperation(resource, 'stop', 0, { includeDisabled: true })?.xml;
+  const own = readOwnMeta(status.rules, config, { agent: resource.agent, operation }).get('timeout');
+  return parseValidTimeout(own ?? findDefaultTimeout(status, resource, operation)) !== undefined;
+}

@@ -88,6 +88,23 @@ export interface OperationQuery {
   readonly parameters: () => ReadonlyMap<string, string>;
 }
 
+/** The attributes and sets of an `op` element, without the defaults. */
+export function readOwnMeta(
+  rules: RuleReader,
+  config: XmlElement | undefined,
+  subject: RuleSubject,
+): Map<string, string> {
+  const meta = new Map<string, string>();
+  if (config === undefined) return meta;
+
+  readAttributeSets(rules, config, 'meta_attributes', meta, subject);
+  const { attributes } = config;
+  for (let i = 0; i < attributes.length; i += 2) {
+    meta.set(attributes[i] as string, attributes[i + 1] as string);
+  }
+  return meta;
+}
+
 /**
  * Reads the meta-attributes of an operation: attributes and sets of its element, and operation defaults. `timeout` and
  * `start-delay` are in milliseconds.
@@ -97,15 +114,8 @@ export function readOperationMeta(
   resource: OperatedResource,
   { name, interval, config, parameters }: OperationQuery,
 ): Map<string, string> {
-  const meta = new Map<string, string>();
   const subject: RuleSubject = { agent: resource.agent, operation: { name, interval } };
-  if (config !== undefined) {
-    readAttributeSets(context.rules, config, 'meta_attributes', meta, subject);
-    const { attributes } = config;
-    for (let i = 0; i < attributes.length; i += 2) {
-      meta.set(attributes[i] as string, attributes[i + 1] as string);
-    }
-  }
+  const meta = readOwnMeta(context.rules, config, subject);
   const isProbe = name === 'monitor' && interval === 0;
   if (isProbe && !meta.has('timeout')) {
     const monitor = findMostFrequentMonitor(resource)?.xml;

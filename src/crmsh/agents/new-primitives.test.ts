@@ -250,19 +250,43 @@ test('a recipe gives a slow unit more time, and a quick one no less', async cont
 
 test("a stop timeout below the unit's limit is a risk once, and its command ends it", async context => {
   const { configure, load, show, takeErrors } = openShell(context, limit(5, 300));
-  const risk = /gives a 300 s to stop, but its stop timeout is 20 s.*"crm configure (default-timeouts a)"/;
+  const risk = /gives a 300 s to stop, but its stop timeout is 20 s/;
 
-  assert.ok(await load('primitive a systemd:shop.x'));
-  const [, command = ''] = risk.exec(takeErrors()) ?? assert.fail('no risk');
+  assert.ok(await load('primitive a systemd:shop.x op stop interval=0 timeout=20s'));
+  assert.match(takeErrors(), risk);
 
-  assert.ok(await load('primitive a systemd:shop.x meta priority=1'));
+  assert.ok(await load('primitive a systemd:shop.x meta priority=1 op stop interval=0 timeout=20s'));
   assert.doesNotMatch(takeErrors(), risk);
 
-  assert.ok(await configure(command));
+  assert.ok(await configure('default-timeouts a'));
   assert.deepEqual(await show(), ['meta priority=1', 'op stop interval=0 timeout=310s']);
 
   assert.ok(await configure('set a.stop.timeout 299s'));
-  assert.match(takeErrors(), /its stop timeout is 299 s/);
+  assert.match(takeErrors(), /its stop timeout is 299 s.*"crm configure default-timeouts a"/);
+});
+
+test('a loaded unit without a timeout is refused if it needs more than 120 s, with the words that help', async context => {
+  const { load, takeErrors } = openShell(context, limit(5, 300));
+
+  assert.equal(await load('primitive a systemd:shop.x'), false);
+  const [, operation] = /its stop timeout is 120 s.*"(op stop timeout=310s)"/.exec(takeErrors()) ?? [];
+
+  assert.ok(await load(`primitive a systemd:shop.x ${operation}`));
+  assert.equal(takeErrors(), '');
+});
+
+test('a usual unit needs no timeout, until a ticket takes its time away', async context => {
+  const { configure, load, takeErrors } = openShell(context, limit(5, 90));
+  const ticket = 'rsc_ticket a-needs site: a';
+
+  assert.ok(await load('primitive a systemd:shop.x'));
+  assert.equal(takeErrors(), '');
+
+  assert.equal(await load(ticket), false);
+  const [, command = ''] = /is 20 s.*acquire-after.*"crm configure (set .*?)"/.exec(takeErrors()) ?? [];
+
+  assert.ok(await configure(command), takeErrors());
+  assert.ok(await load(ticket), takeErrors());
 });
 
 test('a shorter op_defaults is a risk for a unit that has no timeout of its own', async context => {

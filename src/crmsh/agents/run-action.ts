@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { element, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { runOnHost } from '../../observation/host-access.ts';
 import { getName, getTimeout, type Primitive } from '../../planning/agents/primitives.ts';
@@ -39,7 +39,7 @@ export function runAction(
   const program = host.host === undefined ? join(findCommandFolder(), 'crm_resource') : 'crm_resource';
   const timeout = getTimeout(
     primitive,
-    primitive.operations.find(operation => getName(operation) === action),
+    primitive.operations.find(operation => getName(operation) === action) ?? element('op', { name: action }),
   );
   const words = [program, ACTION_OPTIONS[action], `--resource=${primitive.id}`, `--timeout=${timeout}`];
   const operation = { kind: 'run-agent', resource: primitive.id, action };

@@ -39,7 +39,7 @@ test('a planned command prints its difference, actions and interruptions, and ch
   assert.ok(await crm('resource', 'move', 'web', 'n2', '--plan'), takeErrors());
   assert.match(
     takeOutput(),
-    /\+ location cli-prefer-web .*web moves from n1 to n2.*stop web on n1\s+start web on n2.*web: [^\n]*at most 40 s/s,
+    /\+ location cli-prefer-web .*web moves from n1 to n2.*stop web on n1\s+start web on n2.*web: [^\n]*at most 140 s/s,
   );
   assert.ok(await crm('configure', 'property', '--plan', 'cluster-name=x'), takeErrors());
   assert.match(takeOutput(), /Nothing would be started, stopped or moved/);

@@ -2,6 +2,7 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
+import { UNTYPED_STOP_TIMEOUT } from '../../core/model/interval.ts';
 import { expandTemplate } from '../../core/status/configuration/templates.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 
@@ -17,8 +18,8 @@ export interface Primitive {
   /** All values that these parameters can have, with their names. */
   readonly values: readonly NamedValue[];
   readonly operations: readonly XmlElement[];
-  /** The timeout for operations without a timeout of their own. */
-  readonly defaultTimeout: string;
+  /** That of `op_defaults`. */
+  readonly defaultTimeout: string | undefined;
 }
 
 export const getName = (element: XmlElement): string => attribute(element, 'name') ?? '';
@@ -28,8 +29,7 @@ export const DEFAULT_TIMEOUT = '20s';
 export function listPrimitives(cib: XmlElement): readonly Primitive[] {
   const resources = sectionOf(cib, 'resources');
   const defaults = sectionOf(cib, 'op_defaults');
-  const defaultTimeout =
-    (defaults && getAttributeValue(defaults, 'meta_attributes', 'timeout')) ?? DEFAULT_TIMEOUT;
+  const defaultTimeout = defaults && getAttributeValue(defaults, 'meta_attributes', 'timeout');
   const listEntries = createSetReader(sectionOf(cib, 'configuration') ?? cib);
   const visit = (parent: XmlElement, inherited: readonly NamedValue[]): readonly Primitive[] => {
     const resource = expandTemplate(parent, resources);
@@ -70,7 +70,9 @@ function readAgent(resource: XmlElement): AgentReference {
   };
 }
 
-export const getTimeout = ({ defaultTimeout }: Primitive, operation: XmlElement | undefined): string =>
-  (operation &&
-    (attribute(operation, 'timeout') ?? getAttributeValue(operation, 'meta_attributes', 'timeout'))) ??
-  defaultTimeout;
+/** It does not know the tickets, below which a stop has less time: `short-stops.ts` judges those. */
+export function getTimeout({ defaultTimeout }: Primitive, operation: XmlElement): string {
+  const own = attribute(operation, 'timeout') ?? getAttributeValue(operation, 'meta_attributes', 'timeout');
+  const builtIn = getName(operation) === 'stop' ? `${UNTYPED_STOP_TIMEOUT / 1000}s` : DEFAULT_TIMEOUT;
+  return own ?? defaultTimeout ?? builtIn;
+}

@@ -44,6 +44,7 @@ const RULES = {
   'slow-handover': refused('harm'),
   'hidden-default': asked('protection'),
   'short-stop': asked('protection'),
+  'short-untyped-stop': refused('harm'),
 
   // Hosts and agents.
   'host-harm': refused('harm'),

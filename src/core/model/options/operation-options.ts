@@ -15,6 +15,7 @@ export const OPERATION_OPTIONS = [
     type: 'timeout',
     default: '20s',
     summary: 'Time after which a running operation has failed',
+    help: 'A stop without a timeout gets 120s instead, unless its resource depends on a ticket.',
   },
   {
     name: 'on-fail',
