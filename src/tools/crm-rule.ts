@@ -1,4 +1,6 @@
 import type { RuleStatus } from '../core/cib/rules/context.ts';
+import { idIndexOf } from '../core/cib/id-index.ts';
+import { refersToItself } from '../core/cib/rules/cycles.ts';
 import { evaluateDateExpression } from '../core/cib/rules/date-expression.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import type { ZonedTime } from '../core/model/calendar.ts';
@@ -105,6 +107,8 @@ const createError = (exit: ExitCode, predicate: string): RuleCheck => ({ exit, p
 function checkRule(cib: XmlElement, id: string, { time, zoneOffset }: ZonedTime): RuleCheck {
   const rule = sectionOf(cib, 'constraints') && findRule(cib, id);
   if (rule === undefined) return createError('no-such-object', 'Rule not found');
+  if (refersToItself(rule, idIndexOf(cib))) return RESULTS.unsatisfied;
+
   const [expression, ...others] = [...walk(rule)].filter(({ name }) => name === 'date_expression');
   if (expression === undefined) return createError('unimplemented', 'Rule does not have a date expression');
   if (others.length > 0) return createError('unimplemented', 'Rule has more than one date expression');

@@ -4,6 +4,7 @@ import { isTrue } from '../model/boolean.ts';
 import { parseInterval } from '../model/interval.ts';
 import { type ClusterOptionName, findOption, readOption } from '../model/options/registry.ts';
 import type { XmlElement } from '../xml/element.ts';
+import { idIndexOf } from './id-index.ts';
 import { unpackNvpairs } from './nvpairs.ts';
 import type { RuleContext } from './rules/context.ts';
 import { sectionOf } from './sections.ts';
@@ -38,6 +39,7 @@ export function readClusterOptions(cib: XmlElement | undefined, context: RuleCon
   const { values } = unpackNvpairs(cib && sectionOf(cib, 'crm_config'), {
     setName: 'cluster_property_set',
     context,
+    ...(cib && { ids: idIndexOf(cib) }),
     firstSetId: BOOTSTRAP_SET,
   });
   return createOptionReader(values);

@@ -8,6 +8,7 @@ import { attribute, type XmlElement } from '../xml/element.ts';
 import { estimateLength } from '../xml/length.ts';
 import { findDepthProblem } from '../xml/printable.ts';
 import { SAVED_HISTORY } from './remote-states.ts';
+import { findNewCyclicRule } from './rules/cycles.ts';
 import { sectionOf } from './sections.ts';
 
 /** Without the operation histories. Each node needs some seconds to validate, send, save and schedule so much. */
@@ -16,7 +17,7 @@ const MAX_CIB_LENGTH = 32 * 1024 * 1024;
 const MAX_HISTORY_LENGTH = 64 * 1024 * 1024;
 
 export const findExceededLimit = (before: XmlElement, after: XmlElement): string | undefined =>
-  findDepthProblem(before, after) ?? findLengthProblem(before, after) ?? findNameProblem(before, after);
+  findDepthProblem(before, after) ?? findLengthProblem(before, after) ?? findNameProblem(before, after) ?? findNewCyclicRule(before, after);
 
 const measureHistories = (cib: XmlElement): number =>
   (sectionOf(cib, 'status')?.children ?? [])

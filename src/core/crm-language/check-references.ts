@@ -1,4 +1,5 @@
 /** Checks the references between objects, which the schema does not check. */
+import { describeCyclicRule, listCyclicRuleIds } from '../cib/rules/cycles.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { hasUniqueId, isReference } from './assign-ids.ts';
 import {
@@ -29,6 +30,17 @@ export function checkReferences(cib: XmlElement): readonly Finding[] {
       ...checkElementReferences(object, index),
     ]),
   ];
+}
+
+/** Finds the rules that refer to themselves, except for those that already do so in `stored`. */
+export function checkRuleCycles(cib: XmlElement, stored?: XmlElement): readonly Finding[] {
+  const storedIds = stored === undefined ? [] : listCyclicRuleIds(stored);
+  return listCyclicRuleIds(cib)
+    .filter(id => !storedIds.includes(id))
+    .flatMap(id => {
+      const owner = listObjects(cib).find(({ element }) => [...walk(element)].some(part => idOf(part) === id));
+      return owner === undefined ? [] : createError(owner, describeCyclicRule(id));
+    });
 }
 
 /** The ids in the configuration, by the kind of their object. */

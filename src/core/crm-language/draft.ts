@@ -4,7 +4,7 @@ import { isEqualTree } from '../xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../xml/element.ts';
 import { checkOptions } from './check-options.ts';
 import { checkPatterns } from './check-patterns.ts';
-import { checkReferences, type Finding } from './check-references.ts';
+import { checkReferences, checkRuleCycles, type Finding } from './check-references.ts';
 import { checkUrlChecks } from './check-url-checks.ts';
 import { findContradictions } from './contradictions.ts';
 import { applyToTable, type LoadMethod } from './edit/apply-statements.ts';
@@ -126,7 +126,7 @@ export class Draft {
   check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
     const objects = listObjects(this.cib);
     const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
-    if (!isCommit) return [...findings, ...checkPatterns(objects), ...checkUrlChecks(objects)];
+    if (!isCommit) return [...findings, ...checkPatterns(objects), ...checkUrlChecks(objects), ...checkRuleCycles(this.cib)];
     const changed = this.listChangedObjects();
     const changedIds = new Set(changed.map(object => object.id));
     return [
@@ -134,6 +134,7 @@ export class Draft {
       // An earlier release has accepted such a pattern, which must not block other changes.
       ...checkPatterns(changed),
       ...checkUrlChecks(changed, () => listObjects(this.original)),
+      ...checkRuleCycles(this.cib, this.original),
     ];
   }
 

@@ -5,6 +5,7 @@
 
 import { type Duration, milliseconds } from '../base/time.ts';
 import { readClusterOptions } from '../cib/cluster-options.ts';
+import { idIndexOf } from '../cib/id-index.ts';
 import { unpackNvpairs } from '../cib/nvpairs.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { readConfiguredTargets, WATCHDOG_AGENT } from '../model/fence-parameters.ts';
@@ -46,8 +47,9 @@ export function readWatchdogTargets(cib: XmlElement, env: Env): readonly string[
   const resources = sectionOf(cib, 'resources');
   if (resources === undefined) return [];
 
+  const options = { setName: 'instance_attributes', context: ruleTime(env), ids: idIndexOf(cib) } as const;
   return [...walk(resources)]
     .filter(resource => resource.name === 'primitive' && attribute(resource, 'type') === WATCHDOG_AGENT)
-    .map(device => unpackNvpairs(device, { setName: 'instance_attributes', context: ruleTime(env) }).values)
+    .map(device => unpackNvpairs(device, options).values)
     .flatMap(values => readConfiguredTargets(Object.fromEntries(values)));
 }

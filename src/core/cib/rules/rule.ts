@@ -4,16 +4,19 @@ import { attribute, childrenNamed, type XmlElement } from '../../xml/element.ts'
 import { type IdIndex, resolveReference } from '../id-index.ts';
 import { evaluateAttributeExpression } from './attribute-expression.ts';
 import { type RuleContext, type RuleResult, type RuleStatus, ruleResult, satisfiedIf } from './context.ts';
+import { refersToItself } from './cycles.ts';
 import { evaluateDateExpression } from './date-expression.ts';
 
 const CONDITIONS = new Set(['rule', 'expression', 'date_expression', 'rsc_expression', 'op_expression']);
 
 /**
  * Evaluates a `rule` element. A rule without conditions is satisfied. Conditions that cannot affect the result are
- * skipped, also for `nextChange`. `ids` resolves references to rules.
+ * skipped, also for `nextChange`. `ids` resolves references to rules. A rule that refers to itself is never satisfied.
  */
 export function evaluateRule(rule: XmlElement, context: RuleContext, ids?: IdIndex): RuleResult {
   const resolved = resolveReference(rule, ids);
+  if (refersToItself(resolved, ids)) return ruleResult('invalid');
+
   const isOr = attribute(resolved, 'boolean-op')?.toLowerCase() === 'or';
   let status: RuleStatus = 'satisfied';
   let nextChange: Instant | undefined;

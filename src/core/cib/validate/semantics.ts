@@ -5,6 +5,7 @@ import { listOptionNames } from '../../model/options/renamed-options.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { describeInvalidPatterns } from '../fencing-levels.ts';
 import { type IdIndex, idIndexOf } from '../id-index.ts';
+import { describeCyclicRule, listCyclicRuleIds } from '../rules/cycles.ts';
 import { sectionOf } from '../sections.ts';
 import { findIgnoredDemotion } from './ignored-demotion.ts';
 
@@ -29,6 +30,7 @@ export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkConstraints(cib),
   ...checkDemotions(cib),
   ...checkIdReferences(cib),
+  ...listCyclicRuleIds(cib).map((id): Finding => ({ level: 'error', message: describeCyclicRule(id), element: id })),
 ];
 
 const createFinding = (element: XmlElement, message: string): Finding => {
