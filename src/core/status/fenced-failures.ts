@@ -19,7 +19,6 @@ import {
   readHealingNotes,
 } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
-import { classifyAgent } from '../model/known-agents.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { matchesDigest } from '../model/secrets.ts';
@@ -109,9 +108,9 @@ export function isConfined(status: ClusterStatus, { resource, node, record }: Re
 export function barsAllNodes(status: ClusterStatus, failure: RecordedFailure): boolean {
   const { resource, record } = failure;
 
-  // IPaddr2 has that result if the interface of `nic` is missing. One host without its VLAN would keep the service down everywhere.
-  const isAddress = resource.agent !== undefined && classifyAgent(resource.agent) === 'address';
-  if (isAddress && healsItself(resource) && isRefusedStart(record)) return false;
+  // Agents also have that result for a fault of their host: IPaddr2 without its interface, or docker without its image.
+  // One such host would keep the service down everywhere.
+  if (healsItself(resource) && isRefusedStart(record)) return false;
 
   return !isConfined(status, failure);
 }
