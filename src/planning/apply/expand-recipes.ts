@@ -24,6 +24,7 @@ import { listReferences } from '../../core/crm-language/references.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { describeTargetCluster } from '../recipe-cluster.ts';
+import { createStatementExcess, MAX_FILE_STATEMENTS } from './file-size.ts';
 import {
   formatRunCommand,
   identifyLine,
@@ -65,6 +66,15 @@ interface Expansion {
   readonly needsSetUp: boolean;
 }
 
+const NOTHING: ExpandedFile = {
+  statements: [],
+  problems: [],
+  recipes: new Map(),
+  notes: [],
+  setUps: [],
+  postponedIds: new Set(),
+};
+
 export function expandRecipes(cib: XmlElement, { lines, statements, isOffline }: FileParts): ExpandedFile {
   const problems: SyntaxProblem[] = [];
   const keepValid = (result: Expansion | SyntaxProblem): readonly Expansion[] => {
@@ -75,9 +85,18 @@ export function expandRecipes(cib: XmlElement, { lines, statements, isOffline }:
   const expand = createExpander(cib, statements);
 
   // A gate needs the objects of its service, which a later line can give. So a first round finds the objects of all lines.
-  const sketches = lines
-    .map(parseRecipeLine)
-    .flatMap(recipe => keepValid('template' in recipe ? expand(recipe, undefined) : recipe));
+  const sketches: Expansion[] = [];
+  let count = statements.length;
+  for (const line of lines) {
+    const recipe = parseRecipeLine(line);
+    const [sketch] = keepValid('template' in recipe ? expand(recipe, undefined) : recipe);
+    if (sketch !== undefined) sketches.push(sketch);
+
+    // A line gives several statements. The next round would take hours for a file that is refused anyway.
+    count += Math.max(sketch?.statements.length ?? 0, 1);
+    if (count > MAX_FILE_STATEMENTS) return { ...NOTHING, problems: [createStatementExcess(line.line)] };
+  }
+
   const needsCluster = ({ isRecorded, recipe }: Expansion): boolean =>
     !isRecorded && recipe.template.derive !== undefined;
   const cluster = sketches.some(needsCluster)

@@ -6,7 +6,8 @@ import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 /** 100 for each resource of the largest supported cluster. */
 const MAX_FILE_WORDS = 200_000;
-const MAX_FILE_STATEMENTS = 15_000;
+/** With those that its recipe lines give. */
+export const MAX_FILE_STATEMENTS = 15_000;
 
 const describeExcess = (limit: string): string =>
   `the file is too large: in this line it exceeds the limit of ${limit}`;
@@ -26,11 +27,16 @@ export function findSizeProblem(text: string): SyntaxProblem | undefined {
   return undefined;
 }
 
+export const createStatementExcess = (line: number): SyntaxProblem => ({
+  line,
+  message: describeExcess(`${MAX_FILE_STATEMENTS} statements`),
+});
+
 export function checkStatementCount(
   statements: readonly { readonly line: number }[],
 ): readonly SyntaxProblem[] {
   const line = statements[MAX_FILE_STATEMENTS]?.line;
-  return line === undefined ? [] : [{ line, message: describeExcess(`${MAX_FILE_STATEMENTS} statements`) }];
+  return line === undefined ? [] : [createStatementExcess(line)];
 }
 
 /** All limits, for a caller that does not have the statements. A statement has at least one line. */

@@ -133,9 +133,8 @@ function parseFile(
     isRecipeLine(statement) ? 'lines' : 'others',
   );
   const { statements, problems } = parseForNodes(table, { ...split, statements: others }, findProvider);
-  const excess = checkStatementCount(lines);
-  const expanded = expandRecipes(cib, { lines: excess.length > 0 ? [] : lines, statements, isOffline });
-  return { ...expanded, problems: [...problems, ...excess, ...expanded.problems] };
+  const expanded = expandRecipes(cib, { lines, statements, isOffline });
+  return { ...expanded, problems: [...problems, ...expanded.problems] };
 }
 
 /** A fencing topology without a target is for all nodes, also for those that the file adds. */

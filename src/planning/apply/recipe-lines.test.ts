@@ -135,3 +135,13 @@ for (const [line, message] of [
     assert.deepEqual([cib, problems[0].line], [EMPTY, 2]);
     assert.match(problems[0].message, message);
   });
+
+test('the statements of recipe lines count for the limit of a file', () => {
+  const written = Array.from({ length: 14_990 }, (_, i) => `primitive p${i} Dummy`);
+  const lines = ['a', 'b', 'c'].map((id, i) => `script application id=${id} unit=${id} ip=192.0.2.${i + 1}`);
+
+  // The last line would be an error, if the expansion did not end at the limit.
+  const { problems } = mergeFile(EMPTY, { text: [...written, ...lines, 'script unknown'].join('\n') });
+  assert.equal(problems.length, 1);
+  assert.match(problems[0].message, /exceeds the limit of 15000 statements/);
+});
