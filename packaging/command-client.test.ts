@@ -132,7 +132,7 @@ test('an output that fails ends the command as it ends a process', { skip }, () 
   withListener(
     async () => ({ output: [{ stream: 'output', text: 'line\n'.repeat(100_000) }], exitStatus: 7 }),
     async () => {
-      assert.equal(await runInShell('set -o pipefail; cibadmin | head -n 1; echo $?'), 'line\n0\n');
+      assert.equal(await runInShell('set -o pipefail; cibadmin | head -n 1; echo $?'), 'line\n141\n');
       assert.equal(await runInShell('cibadmin >/dev/full; echo $?'), '74\n');
       assert.equal(await runInShell('cibadmin >&-; echo $?'), '7\n');
     },

@@ -23,7 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { EXIT_NOT_INSTALLED = 72, EXIT_IO_ERROR = 74, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
+enum { EXIT_NOT_INSTALLED = 72, EXIT_IO_ERROR = 74, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124, EXIT_CLOSED_PIPE = 141 };
 enum { TIMEOUT_SECONDS = 600, BRIEF_WAIT_MICROSECONDS = 200000 };
 /* Linux follows no more links. */
 enum { MAX_LINKS = 40 };
@@ -58,13 +58,13 @@ static bool write_all(int file, const char *bytes, size_t length) {
   return true;
 }
 
-/* A failed write has the effect that it has for a tool in Node.js: see writeFully in src/tools/shared/tool.ts. */
+/* A failed write has the effect that it has for a tool in Node.js: see src/system/write-fully.ts. */
 static void print_text(int file, const char *text, size_t length) {
   bool is_closed = fcntl(file, F_GETFD) < 0;
   if (is_closed || write_all(file, text, length)) return;
 
   /* EPIPE: the reader has closed the pipe, as in `crm_mon -1 | head`. */
-  exit(errno == EPIPE ? EXIT_SUCCESS : EXIT_IO_ERROR);
+  exit(errno == EPIPE ? EXIT_CLOSED_PIPE : EXIT_IO_ERROR);
 }
 
 /* Also called by a signal handler, so it cannot use stdio. */

@@ -13,6 +13,7 @@ import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { findUnprintable } from '../core/xml/printable.ts';
 import { readXmlFile, writeCibFile } from '../system/input-file.ts';
+import { STANDARD_OUTPUT, writeFully } from '../system/write-fully.ts';
 import type { Connection } from './connection.ts';
 
 /** Called before the first change, because the schema validator takes a while to load. */
@@ -107,7 +108,7 @@ export class FileConnection implements Connection {
     const { path } = this.#options;
     this.#cib = cib;
     const text = formatXml(cib, { pretty: true });
-    if (path === STANDARD_INPUT) process.stdout.write(text);
+    if (path === STANDARD_INPUT) writeFully(STANDARD_OUTPUT, text);
     else writeCibFile(path, text);
     this.#fileVersion = readFileVersion(path);
   }

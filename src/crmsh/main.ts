@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline/promises';
 import type { WriteContextLoader } from '../client/file-connection.ts';
 import { openConnection } from '../client/open.ts';
 import { failWith, isExpectedFailure } from '../core/base/failure.ts';
+import { exitNumberOfFailedWrite } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
@@ -131,9 +132,9 @@ async function runCommands(shell: Shell, { file, command }: ShellArguments): Pro
 
 // The reader of a pipe can exit early, as in `crm configure show | head`. A procedure continues, as after a hang-up.
 let hasHungUp = false;
-process.stdout.on('error', () => {
+process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
   hasHungUp ||= isProcedureRunning();
-  if (!hasHungUp) process.exit(0);
+  if (!hasHungUp) process.exit(exitNumberOfFailedWrite(code));
 });
 process.stderr.on('error', () => undefined);
 void main().then(status => {

@@ -79,3 +79,13 @@ const BY_NUMBER = new Map<number, ExitCode>(EXIT_CODES.map(code => [exitNumber(c
 
 /** Finds the exit code with this number; an unlisted number is `error`. */
 export const exitCodeOf = (number: number): ExitCode => BY_NUMBER.get(number) ?? 'error';
+
+/**
+ * The exit status after the reader of a pipe has closed it, as in `crm_mon -1 | head`. A shell reports the same for a program that
+ * SIGPIPE has ended. The tool may not have done its work, so 0 would hide a failure.
+ */
+const CLOSED_PIPE_STATUS = 141;
+
+/** `code` is that of the system's error. */
+export const exitNumberOfFailedWrite = (code: string | undefined): number =>
+  code === 'EPIPE' ? CLOSED_PIPE_STATUS : exitNumber('io-error');

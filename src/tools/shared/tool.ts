@@ -1,6 +1,5 @@
 /** The common part of all command-line tools: `--help`, `--version`, output formats, error messages and exit codes. */
 
-import { writeSync } from 'node:fs';
 import type { Connection } from '../../client/connection.ts';
 import { refusalMessage } from '../../client/refusal.ts';
 import { FAILED_REPETITION, REPETITION_VARIABLE } from '../../core/messages/repeatable.ts';
@@ -12,6 +11,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { checkArgumentBytes } from '../../system/input-file.ts';
 import { writeOutputFile, writePrivateFile } from '../../system/private-file.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { STANDARD_ERROR, STANDARD_OUTPUT, writeFully } from '../../system/write-fully.ts';
 import {
   type CommandDefinition,
   type CommandLine,
@@ -323,25 +323,4 @@ export async function main<Options extends CommonOptions & OptionDefinitions>(
     findErrorColumns: () => (process.stderr.isTTY ? process.stderr.columns || 80 : undefined),
   });
   process.exitCode = exitNumber(exit);
-}
-
-const STANDARD_OUTPUT = 1;
-const STANDARD_ERROR = 2;
-/** Delay before the next write to a full pipe. */
-const RETRY_DELAY_MS = 5;
-
-/** Writes a text completely. Loading the streams of Node.js would take longer than running a small tool. */
-function writeFully(descriptor: number, text: string): void {
-  const bytes = Buffer.from(text);
-  for (let i = 0; i < bytes.length;) {
-    try {
-      i += writeSync(descriptor, bytes, i);
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      // The reader has closed the pipe, as in `crm_mon | head`.
-      if (code === 'EPIPE') process.exit(exitNumber('ok'));
-      if (code !== 'EAGAIN') process.exit(exitNumber('io-error'));
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_DELAY_MS);
-    }
-  }
 }
