@@ -18,7 +18,6 @@ import { buildPage } from './build-page.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const DIST = join(ROOT, 'dist');
-const EXAMPLE = 'mysql-cluster.crm';
 
 /** Packages with native code or data files, which cannot be bundled. */
 const EXTERNAL = ['koffi', 'libxml2-wasm', '@jellybrick/dbus-next', 'esbuild'];
@@ -183,7 +182,7 @@ function saveCompiledCode(): void {
   const run = (name: string, ...words: readonly string[]) => runNode([join(DIST, `${name}.cjs`), ...words]);
   try {
     writeFileSync(file, run('cibadmin', '--empty').stdout);
-    run('crm', 'configure', 'load', 'update', join(ROOT, 'docs/examples', EXAMPLE));
+    run('crm', 'configure', 'load', 'update', join(ROOT, 'scripts/sample-cluster.crm'));
     run('crm_simulate', '-L', '--in-place', '--node-up=n1', '--node-up=n2');
     for (const { name } of [...tools, { name: 'crm' }, { name: 'postgresql-agent' }]) {
       runNode([

@@ -16,15 +16,16 @@ const createInput = (text: string) => {
   return stream;
 };
 
-const EXAMPLES = fileURLToPath(new URL('../../docs/examples/', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const SAMPLE = 'scripts/sample-cluster.crm';
 
 const CRM_VERIFY = '/usr/sbin/crm_verify';
 
-for (const name of ['apache', 'mysql-cluster']) {
-  test(`the example ${name} is valid, and loading its printed text changes nothing`, async context => {
+for (const name of ['docs/examples/apache.crm', SAMPLE]) {
+  test(`${name} is valid, and loading its printed text changes nothing`, async context => {
     const { crm, file, takeOutput, takeErrors, createShell } = createBench(context);
     assert.ok(await crm('configure', 'property', 'stonith-enabled=false'), takeErrors());
-    assert.ok(await crm('configure', 'load', 'update', `${EXAMPLES}${name}.crm`), takeErrors());
+    assert.ok(await crm('configure', 'load', 'update', `${ROOT}${name}`), takeErrors());
     const cib = readFileSync(file, 'utf8');
     assert.ok(await crm('configure', 'show'));
     const shell = createShell(takeOutput());
@@ -36,9 +37,9 @@ for (const name of ['apache', 'mysql-cluster']) {
   });
 }
 
-test('crm status shows the resources of the example mysql-cluster on their nodes', async context => {
+test('crm status shows the resources of the sample cluster on their nodes', async context => {
   const { crm, file, takeErrors, takeOutput } = createBench(context);
-  assert.ok(await crm('configure', 'load', 'update', `${EXAMPLES}mysql-cluster.crm`), takeErrors());
+  assert.ok(await crm('configure', 'load', 'update', `${ROOT}${SAMPLE}`), takeErrors());
   for (const [node, score] of [
     ['punnet', '1000'],
     ['pannier', '5'],

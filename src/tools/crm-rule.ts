@@ -1,5 +1,5 @@
-import type { RuleStatus } from '../core/cib/rules/context.ts';
 import { idIndexOf } from '../core/cib/id-index.ts';
+import type { RuleStatus } from '../core/cib/rules/context.ts';
 import { refersToItself } from '../core/cib/rules/cycles.ts';
 import { evaluateDateExpression } from '../core/cib/rules/date-expression.ts';
 import { sectionOf } from '../core/cib/sections.ts';

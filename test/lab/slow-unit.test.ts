@@ -62,18 +62,25 @@ testOnHosts('a unit that stops slowly', 2, async (hosts, context) => {
     assert.doesNotMatch(await run('crm_mon -1'), /Failed/);
   });
 
-  await context.test('is refused in a load, and otherwise named by the health until its command has run', async () => {
-    const statement = 'primitive loaded systemd:slow@loaded op monitor interval=10s';
-    const refusal = await run(`! echo ${statement} | crm configure load update -`);
-    assert.match(refusal, /gives loaded 300 s to stop, but its stop timeout is 120 s.*op stop timeout=310s/);
+  await context.test(
+    'is refused in a load, and otherwise named by the health until its command has run',
+    async () => {
+      const statement = 'primitive loaded systemd:slow@loaded op monitor interval=10s';
+      const refusal = await run(`! echo ${statement} | crm configure load update -`);
+      assert.match(
+        refusal,
+        /gives loaded 300 s to stop, but its stop timeout is 120 s.*op stop timeout=310s/,
+      );
 
-    await run(`echo ${statement} | crm --force --wait configure load update -`);
-    const finding = /gives loaded 300 s to stop, but its stop timeout is 120 s.*"(crm configure .*?)"/;
-    const [, command = ''] = finding.exec(await run('crm cluster health || true')) ?? assert.fail('no finding');
-    assert.match(await run('crm_mon -s || true'), /WARN.*loaded/);
+      await run(`echo ${statement} | crm --force --wait configure load update -`);
+      const finding = /gives loaded 300 s to stop, but its stop timeout is 120 s.*"(crm configure .*?)"/;
+      const [, command = ''] =
+        finding.exec(await run('crm cluster health || true')) ?? assert.fail('no finding');
+      assert.match(await run('crm_mon -s || true'), /WARN.*loaded/);
 
-    await run(command);
-    assert.doesNotMatch(await run('crm_mon -s || true'), /loaded/);
-    assert.doesNotMatch(await run('crm cluster health || true'), /stop timeout/);
-  });
+      await run(command);
+      assert.doesNotMatch(await run('crm_mon -s || true'), /loaded/);
+      assert.doesNotMatch(await run('crm cluster health || true'), /stop timeout/);
+    },
+  );
 });

@@ -17,7 +17,10 @@ const MAX_CIB_LENGTH = 32 * 1024 * 1024;
 const MAX_HISTORY_LENGTH = 64 * 1024 * 1024;
 
 export const findExceededLimit = (before: XmlElement, after: XmlElement): string | undefined =>
-  findDepthProblem(before, after) ?? findLengthProblem(before, after) ?? findNameProblem(before, after) ?? findNewCyclicRule(before, after);
+  findDepthProblem(before, after) ??
+  findLengthProblem(before, after) ??
+  findNameProblem(before, after) ??
+  findNewCyclicRule(before, after);
 
 const measureHistories = (cib: XmlElement): number =>
   (sectionOf(cib, 'status')?.children ?? [])

@@ -67,5 +67,8 @@ test('the timeout is that of the unit, else of its template, else of op_defaults
     [60_000, 120_000, 180_000],
   );
   assert.equal(listTimeouts()[0], 120_000);
-  assert.equal(listTimeouts('<constraints><rsc_ticket id="t1" rsc="disk" ticket="a"/></constraints>')[0], 20_000);
+  assert.equal(
+    listTimeouts('<constraints><rsc_ticket id="t1" rsc="disk" ticket="a"/></constraints>')[0],
+    20_000,
+  );
 });

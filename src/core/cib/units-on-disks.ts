@@ -13,7 +13,12 @@
 import { type Duration, milliseconds } from '../base/time.ts';
 import { parseBoolean } from '../model/boolean.ts';
 import { isManaged } from '../model/executor-options.ts';
-import { DEFAULT_TIMEOUT, parseIntervalOrZero, parseValidTimeout, UNTYPED_STOP_TIMEOUT } from '../model/interval.ts';
+import {
+  DEFAULT_TIMEOUT,
+  parseIntervalOrZero,
+  parseValidTimeout,
+  UNTYPED_STOP_TIMEOUT,
+} from '../model/interval.ts';
 import { isFileSystem, mayBeUnit } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { attribute, child, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';

@@ -38,7 +38,9 @@ export function checkRuleCycles(cib: XmlElement, stored?: XmlElement): readonly 
   return listCyclicRuleIds(cib)
     .filter(id => !storedIds.includes(id))
     .flatMap(id => {
-      const owner = listObjects(cib).find(({ element }) => [...walk(element)].some(part => idOf(part) === id));
+      const owner = listObjects(cib).find(({ element }) =>
+        [...walk(element)].some(part => idOf(part) === id),
+      );
       return owner === undefined ? [] : createError(owner, describeCyclicRule(id));
     });
 }

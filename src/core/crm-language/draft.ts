@@ -126,7 +126,13 @@ export class Draft {
   check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
     const objects = listObjects(this.cib);
     const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
-    if (!isCommit) return [...findings, ...checkPatterns(objects), ...checkUrlChecks(objects), ...checkRuleCycles(this.cib)];
+    if (!isCommit)
+      return [
+        ...findings,
+        ...checkPatterns(objects),
+        ...checkUrlChecks(objects),
+        ...checkRuleCycles(this.cib),
+      ];
     const changed = this.listChangedObjects();
     const changedIds = new Set(changed.map(object => object.id));
     return [

@@ -79,7 +79,9 @@ test('a resource that was removed from the configuration gets 120 s', () => {
   const { cib } = startOnPaper(NODES + SHOP, now);
   const configuration = child(cib, 'configuration');
   assert.ok(configuration);
-  const sections = configuration.children.map(part => (part.name === 'resources' ? element(part.name) : part));
+  const sections = configuration.children.map(part =>
+    part.name === 'resources' ? element(part.name) : part,
+  );
   const emptied = withChildren(
     cib,
     cib.children.map(part => (part === configuration ? withChildren(part, sections) : part)),

@@ -38,6 +38,7 @@ export const describeCyclicRule = (id: string): string =>
 export function findNewCyclicRule(before: XmlElement, after: XmlElement): string | undefined {
   if (child(before, 'configuration') === child(after, 'configuration')) return undefined;
 
-  const [id] = new Set(listCyclicRuleIds(after)).difference(new Set(listCyclicRuleIds(before)));
+  const storedIds = new Set(listCyclicRuleIds(before));
+  const id = listCyclicRuleIds(after).find(other => !storedIds.has(other));
   return id === undefined ? undefined : describeCyclicRule(id);
 }

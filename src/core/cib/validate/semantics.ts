@@ -30,7 +30,9 @@ export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkConstraints(cib),
   ...checkDemotions(cib),
   ...checkIdReferences(cib),
-  ...listCyclicRuleIds(cib).map((id): Finding => ({ level: 'error', message: describeCyclicRule(id), element: id })),
+  ...listCyclicRuleIds(cib).map(
+    (id): Finding => ({ level: 'error', message: describeCyclicRule(id), element: id }),
+  ),
 ];
 
 const createFinding = (element: XmlElement, message: string): Finding => {
