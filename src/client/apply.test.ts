@@ -10,10 +10,16 @@ async function apply({ problems = [], reply = { ok: true }, isInterrupted = () =
   const requests = [];
   const client = {
     readInput: async () => ({}),
-    request: async ({ operation }) => requests.push(operation) && reply,
+    request: async ({ operation }) =>
+      operation === 'quorum' ? { ok: true } : requests.push(operation) && reply,
     isInterrupted,
   };
-  const prepare = async () => ({ plan: { risks: [], problems, differences: ['web'] }, write: WRITE });
+  const prepare = async () => ({
+    plan: { risks: [], warnings: [], problems, differences: ['web'] },
+    findings: [],
+    inspect: async () => [],
+    write: WRITE,
+  });
   return { ...(await applyFile(client, { prepare, allowed: [], isCheck: false })), requests };
 }
 

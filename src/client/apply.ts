@@ -2,15 +2,18 @@
 
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { Application } from '../planning/apply/application.ts';
+import { type Cause, toRisks } from '../planning/risks/finding.ts';
 import type { Risk, RiskKind } from '../planning/risks/risk.ts';
+import { type AdmissionClient, admit } from './admission.ts';
 import type { ProcedureClient } from './procedure.ts';
 import { describeRefusal } from './stop-before-deletion.ts';
 import { writeChange } from './write-change.ts';
 
 export interface ApplyRequest {
-  /** Plans the application for a CIB, with the findings of the schema and of the agents. */
-  readonly prepare: (input: ScheduleInput) => Promise<Application>;
+  /** Plans the application for a CIB, with the errors of the schema. */
+  readonly prepare: (input: ScheduleInput) => Promise<Application & Pick<AdmissionClient, 'inspect'>>;
   readonly allowed: readonly RiskKind[];
+  readonly waives?: (cause: Cause) => boolean;
   readonly isCheck: boolean;
 }
 
@@ -29,24 +32,33 @@ const MAX_ATTEMPTS = 20;
 /** Each attempt merges and checks again, so it neither overwrites a concurrent change nor commits an unchecked risk. */
 export async function applyFile(
   client: ProcedureClient,
-  { prepare, allowed, isCheck }: ApplyRequest,
+  { prepare, allowed, waives = () => false, isCheck }: ApplyRequest,
 ): Promise<ApplyOutcome> {
+  const consent = { allowed, waives, isForced: allowed.includes('harm') };
+
   for (let attempt = 1; ; attempt += 1) {
-    const { plan, kept, notes, setUps, write, stops } = await prepare(await client.readInput());
-    const refused = plan.risks.filter(({ kind }) => !allowed.includes(kind));
+    const { inspect, kept, notes, setUps, ...proposal } = await prepare(await client.readInput());
+    const admission = await admit({ request: client.request, inspect }, proposal, consent);
+
+    const { plan, write } = admission;
+    const refused = toRisks(admission.obstacles).map(risk => ({ ...risk, kind: findAllowance(risk) }));
     const differs = plan.differences.length > 0;
     const outcome = { changed: false, plan, kept, notes, setUps, refused };
     if (plan.problems.length > 0) return outcome;
     if (isCheck) return { ...outcome, changed: differs };
-    if (refused.length > 0 || write === undefined) return outcome;
+    if (!admission.isAdmitted || write === undefined) return outcome;
     if (client.isInterrupted()) return { ...outcome, failure: 'interrupted' };
     if (attempt > MAX_ATTEMPTS)
       return { ...outcome, failure: 'other clients keep changing the configuration' };
-    const reply = await writeChange(client, write, stops);
+
+    const reply = await writeChange(client, admission);
     if (reply.ok) return { ...outcome, changed: differs, provisional: reply.provisional };
     if (reply.refusal !== 'old-data') return { ...outcome, failure: describeRefusal(reply) };
   }
 }
+
+/** The word with which `--allow` accepts the risk. */
+export const findAllowance = ({ kind, isRefused }: Risk): RiskKind => (isRefused ? 'harm' : kind);
 
 export const listRefusedKinds = ({ refused }: ApplyOutcome): string =>
   [...new Set(refused.map(({ kind }) => kind))].join();

@@ -33,7 +33,7 @@ async function write(present: string, change: string, reply = { ok: true }) {
       return message.kind === 'cib' ? reply : { ok: true };
     },
   };
-  await writeChange(client, request, undefined);
+  await writeChange(client, { write: request, findings: [] });
   return calls;
 }
 

@@ -1,11 +1,12 @@
 /** Writes a change of the shell, the page or the API, with the steps that keep it from interrupting other services. */
 
-import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { type FirstPing, listFirstPings } from '../planning/first-pings.ts';
 import { listNewPings } from '../planning/new-pings.ts';
+import type { Admitted } from './admission.ts';
+import { checkConfirmation } from './confirmation.ts';
 import type { ProcedureClient } from './procedure.ts';
 import { pause } from './procedure-runner.ts';
 import { type ChangeReply, writeAfterStops } from './stop-before-deletion.ts';
@@ -14,11 +15,10 @@ const PINGS_TIMEOUT_MS = 30_000;
 const POLL_MS = 100;
 
 /** With stops, the write must be a patch. */
-export async function writeChange(
-  client: ProcedureClient,
-  write: ClientRequest,
-  stops: DeletionRequest | undefined,
-): Promise<ChangeReply> {
+export async function writeChange(client: ProcedureClient, admitted: Admitted): Promise<ChangeReply> {
+  const { write, stops } = admitted;
+  if (write === undefined) return { ok: true };
+
   const pings = await findFirstPings(client, write);
   const reply = (await storePings(client, pings)) ?? (await writeAfterStops(client, write, stops));
 
@@ -26,7 +26,7 @@ export async function writeChange(
   if (!reply.ok && reply.refusal !== 'not-connected' && reply.refusal !== 'timeout')
     for (const { node, name } of pings)
       await client.request({ kind: 'attribute', operation: 'delete', node, name });
-  return reply;
+  return checkConfirmation(client, admitted, reply);
 }
 
 async function findFirstPings(client: ProcedureClient, write: ClientRequest): Promise<readonly FirstPing[]> {

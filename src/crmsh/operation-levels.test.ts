@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createBench } from '../../test/support/data/shell-fixture.ts';
 
-test('site ticket grants only with --force and shows tickets', async context => {
+test('site ticket grants only after a confirmation, and shows tickets', async context => {
   const { crm, takeOutput, takeErrors } = createBench(context);
   assert.equal(await crm('site', 'ticket', 'grant', 't'), false);
-  assert.match(takeErrors(), /--force/);
+  assert.match(takeErrors(), /crm --yes/);
   assert.equal(await crm('site', 'ticket', 'standby', 't'), true);
   assert.equal(await crm('site', 'ticket', 'show', 't'), true);
   assert.equal(takeOutput(), 'ticket t is revoked\n');

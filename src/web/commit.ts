@@ -1,15 +1,15 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
+import { type Admission, admit, type Consent } from '../client/admission.ts';
 import { inspectNodes } from '../client/inspections.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { checkReportedSettings, checkReportedTables, runTrial } from '../client/standby-trial.ts';
 import { writeChange } from '../client/write-change.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
 import { listRunningDatabases } from '../core/health/running-databases.ts';
-import type { ClientRequest } from '../core/messages/client.ts';
+import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
 import { findBoothCommand } from '../core/status/booth.ts';
@@ -20,8 +20,7 @@ import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
-import { toRisks } from '../planning/risks/finding.ts';
-import { listRefusals } from '../planning/risks/risk.ts';
+import { createFinding, type Finding } from '../planning/risks/finding.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
 import {
   type Caller,
@@ -45,43 +44,56 @@ export interface CommitOptions {
   readonly force?: string | undefined;
 }
 
-export async function prepareChange(caller: Caller, change: Change & PlanOptions) {
+export async function admitChange(
+  caller: Caller,
+  change: Change & PlanOptions,
+  consent: Consent = {},
+): Promise<Admission> {
   const { durations } = caller.history.journal;
-  const prepared = await caller.queryPlanner(readPlanningCib(caller), 'prepare', { ...change, durations });
-  return { ...prepared, plan: await completePlan(caller, prepared) };
+  const { agents, ...proposal } = await caller.queryPlanner(readPlanningCib(caller), 'prepare', {
+    ...change,
+    durations,
+  });
+  requireValidPlan(proposal.plan);
+
+  const { request } = createWebClient(caller);
+  return admit({ request, inspect: () => inspectChange(caller, agents) }, proposal, consent);
 }
 
-/** Adds the findings of the agents. Throws the errors of the change. */
-export async function completePlan(
-  caller: Caller,
-  { plan, agents }: { readonly plan: Plan; readonly agents: AgentChanges },
-): Promise<Plan> {
-  if (plan.problems.length > 0) throw new ApiError(422, 'invalid', 'The change has errors', plan.problems);
+export function requireValidPlan({ problems }: Plan): void {
+  if (problems.length > 0) throw new ApiError(422, 'invalid', 'The change has errors', problems);
+}
+
+export async function inspectChange(caller: Caller, agents: AgentChanges): Promise<readonly Finding[]> {
   const found = mayUseSecrets(caller)
     ? await checkAgents(caller.agents, agents, (await caller.cluster.readLocalNode())?.name)
     : { risks: [], warnings: [] };
   const harms = await inspectNodes(createWebClient(caller), agents.inspections);
-  const risks = [...toRisks([...harms, ...found.risks]), ...plan.risks];
-  return { ...plan, risks, warnings: [...found.warnings, ...plan.warnings] };
+  const warnings = found.warnings.map(({ object = '', message }) =>
+    createFinding('doubtful-setting', { object, message }),
+  );
+  return [...harms, ...found.risks, ...warnings];
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {
   const { steps = [] } = change;
   // A user who can only read must not fill the history with refused requests.
   requireAnyWriteAccess(caller);
-  const { plan, write, stops } = await prepareChange(caller, change);
+  const admission = await admitChange(caller, change, { isForced: options.force !== undefined });
+  const { plan, write } = admission;
   refuseHiddenValues(caller, write);
   if (options.plan !== undefined) {
     checkWrite(caller, write);
     return { isCommitted: false, plan };
   }
   requireToken(plan, options.token);
-  if (options.force === undefined) refuseHarms(plan);
+  if (!admission.isAdmitted) throw createRefusal(admission);
+
   // The record precedes the requests: fencing can end this server.
   await recordCommit(caller, { plan, steps, reason: options.reason });
   const warnings: (string | undefined)[] = [];
   try {
-    warnings.push(await send(caller, write, stops));
+    warnings.push(await awaitNotification(caller, await writeChange(createWebClient(caller), admission)));
     for (const step of steps)
       if (!(await sendToBooth(caller, step)))
         warnings.push(await send(caller, createRequest(step, caller.cluster.clock().now)));
@@ -99,15 +111,14 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   return { isCommitted: true, plan, ...(provisional && { provisional }) };
 }
 
-function refuseHarms({ risks }: Plan): void {
-  const problems = listRefusals(risks).map(({ object, message }) => ({ object, message }));
-  if (problems.length > 0)
-    throw new ApiError(
-      409,
-      'risk',
-      'The change is refused, and nothing was changed. ?force overrides that',
-      problems,
-    );
+function createRefusal({ obstacles }: Admission): ApiError {
+  const problems = obstacles.map(({ object, message }) => ({ object, message }));
+  return new ApiError(
+    409,
+    'risk',
+    'The change is refused, and nothing was changed. ?force overrides that',
+    problems,
+  );
 }
 
 export function requireToken(plan: Plan, token: string | undefined): void {
@@ -133,14 +144,13 @@ export function checkWrite({ cluster, user, validate }: Caller, write: ClientReq
   expectSuccess(performCall(cluster.cib, write, { validate }, writer));
 }
 
-/** Returns the warning if the change is provisional. */
-async function send(
-  caller: Caller,
-  request: ClientRequest | undefined,
-  stops?: DeletionRequest,
-): Promise<string | undefined> {
-  if (request === undefined) return undefined;
-  const reply = await writeChange(createWebClient(caller), request, stops);
+/** For a step that is a request to the daemons. The admission has judged it with the change. */
+async function send(caller: Caller, request: ClientRequest | undefined): Promise<string | undefined> {
+  return request && awaitNotification(caller, await caller.cluster.request(request, caller.user));
+}
+
+/** Throws a refusal. Returns the warning if the change is provisional. */
+async function awaitNotification(caller: Caller, reply: ClientReply): Promise<string | undefined> {
   expectSuccess(reply);
   // The notification arrives on the server's own connection, before this reply: the next request sees the change.
   await caller.cluster.readLocalNode();

@@ -164,7 +164,7 @@ export const acceptsRequest = (retry: Retry): boolean =>
   retry.state === 'waiting' || getHoldKind(retry) === 'no-setting' || getUnmetRequest(retry)?.isKept === true;
 
 /** The attempt has the usual rehearsal and probes. */
-export const createRetryRequest = (id: string): CibCall => ({
+export const createRetryRequest = (id: string): CibCall & { readonly section: 'status' } => ({
   operation: 'modify',
   section: 'status',
   input: element('retry', { id: `retry:${id}`, due: 0 }),

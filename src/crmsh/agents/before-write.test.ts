@@ -7,6 +7,7 @@ import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { encodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { applyChange } from '../../planning/change.ts';
+import { createFinding } from '../../planning/risks/finding.ts';
 import { listRejections } from './before-write.ts';
 
 const CLUSTER = `node 1: node1
@@ -102,7 +103,7 @@ async function judge(present: string, update: string, answerOn: (host: string, i
   const [risk] = await listRejections(session, { before, after });
   if (risk === undefined) return 'nothing';
   assert.match(risk.message, /^net is (?:new|running).*no device eht0$/s);
-  return risk.isRefused ? 'refusal' : 'warning';
+  return risk.verdict === 'refused' ? 'refusal' : 'warning';
 }
 
 const ROUTE_ON_NODE2 = 'primitive net ocf:heartbeat:Route params device=eht0\nlocation home net 9: node2';
@@ -166,6 +167,6 @@ test('check-frequency never runs no agent, and still refuses a harm on a host', 
   const { cib: after } = applyChange(before, { update }, now);
 
   assert.deepEqual(await listRejections(session, { before, after }), [
-    { kind: 'harm', object: 'shop', message: 'node1: shop.service is enabled', isRefused: true },
+    createFinding('host-harm', { object: 'shop', message: 'node1: shop.service is enabled' }),
   ]);
 });

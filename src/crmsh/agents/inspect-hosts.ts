@@ -24,7 +24,7 @@ export async function inspectHosts(
   let hosts: Promise<readonly ClusterHost[]> | undefined;
   return inspectNodes(
     {
-      request: request => session.request(request),
+      request: request => session.requestUnjudged(request),
       sleep: milliseconds => pause(session, milliseconds),
       inspectBySsh: async ({ node, candidates }) => {
         hosts ??= listHosts(session, cib);

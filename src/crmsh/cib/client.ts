@@ -77,11 +77,11 @@ export function markProcedure<Context extends RunContext, Result>(
   run: (context: Context) => Promise<Result>,
 ): Promise<Result> {
   const request = async (message: ClientRequest): Promise<ClientReply> => {
-    const reply = await session.request(message);
+    const reply = await session.requestUnjudged(message);
     if (reply.ok || reply.refusal !== 'not-connected') return reply;
     // The procedure may have restarted `pacemakerd`.
     await session.close();
-    return session.request(message);
+    return session.requestUnjudged(message);
   };
   const now = (): number => getClock(session).hostTime().now;
   return withMark(context, { command, request, now }, run);
@@ -104,7 +104,7 @@ export const withClient = (
     let hasConnected = false;
     const request = async (message: ClientRequest): Promise<ClientReply> => {
       for (const end = clock.elapsedMs() + RECONNECT_MS; ; await clock.sleep(RECONNECT_PAUSE_MS)) {
-        const reply = await session.request(message);
+        const reply = await session.requestUnjudged(message);
         hasConnected ||= reply.ok;
         if (reply.ok || reply.refusal !== 'not-connected') return reply;
         await session.close();

@@ -2,12 +2,14 @@ import { describeFailedWrite } from '../../client/procedure.ts';
 import type { ChangeRefusal } from '../../client/stop-before-deletion.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { withoutDeletionRequests } from '../../core/cib/deletion-request.ts';
+import { applyPatchset } from '../../core/cib/patchset/apply.ts';
+import { formatVersion } from '../../core/cib/version.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { Session } from '../session/session.ts';
-import { confirmChange } from './side-effects.ts';
+import { admitChange, type Change, type ShellConsent } from './admit.ts';
 import { sendChange } from './stop-before-delete.ts';
 import { waitIfRequested } from './tool.ts';
 
@@ -58,39 +60,65 @@ export async function verifyDraft(
 }
 
 /** Verifies the draft and sends its changes to the cluster. */
-export async function commitDraft(
-  session: Session,
-  { force }: { readonly force: boolean },
-): Promise<boolean> {
+export async function commitDraft(session: Session, consent: ShellConsent = {}): Promise<boolean> {
   const draft = await openDraft(session);
   if (draft === undefined) return false;
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
-  const isForced = force || session.options.force;
+  const isForced = consent.isForced || session.options.force;
   if (!(await verifyDraft(session, { isCommit: true }))) {
-    if (!isForced && !(await session.confirm('The configuration has errors. Commit it anyway'))) {
+    if (!isForced && !(await session.confirmOverride('The configuration has errors. Commit it anyway'))) {
       return session.error('nothing was committed; "commit force" ignores the errors');
     }
     session.info('committing the configuration despite its errors');
   }
-  const change = { before: draft.original, after: draft.cib, isFromText: session.hasLoadedText };
-  if (!(await confirmChange(session, change, isForced))) return false;
+
+  const change = await rebaseDraft(session, draft, patchset);
+  if (change === undefined) return false;
   const write = {
     kind: 'cib',
     operation: 'patch',
     input: patchset,
     ...(isForced && { force: true }),
   } as const;
-  if (!(await sendChange(session, draft, write, describeRefusal))) return false;
+  const admitted = await admitChange(
+    session,
+    { ...change, write, isFromText: session.hasLoadedText },
+    { ...consent, isForced },
+  );
+  if (admitted === undefined || !(await sendChange(session, admitted, describeRefusal))) return false;
+
   session.draft = undefined;
   return waitIfRequested(session);
+}
+
+/**
+ * A draft can be much older than the cluster's state: a service that was stopped then can run now, and a colleague can have taken the
+ * same address. So the admission gets the present CIB. Prints errors.
+ */
+async function rebaseDraft(
+  session: Session,
+  draft: Draft,
+  patchset: XmlElement,
+): Promise<Pick<Change, 'before' | 'after'> | undefined> {
+  const root = await session.request({ kind: 'cib', operation: 'query', noChildren: true });
+  if (root.ok && formatVersion(root.output) === formatVersion(draft.original))
+    return { before: draft.original, after: draft.cib };
+
+  const before = await session.queryCib();
+  if (before === undefined) return undefined;
+  const after = applyPatchset(before, patchset);
+  if (!('refusal' in after)) return { before, after };
+
+  session.error(describeRefusal(after));
+  return undefined;
 }
 
 /** Changes the configuration directly, without the draft of `configure`. */
 export async function changeConfiguration(
   session: Session,
   change: (cib: XmlElement) => ChangeResult | Promise<ChangeResult>,
-  { isConfirmed = session.options.force } = {},
+  consent: ShellConsent = {},
 ): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
@@ -100,9 +128,14 @@ export async function changeConfiguration(
   draft.cib = result.cib;
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
-  if (!(await confirmChange(session, { before: cib, after: result.cib }, isConfirmed))) return false;
-  const reply = await session.request({ kind: 'cib', operation: 'patch', input: patchset });
-  return reply.ok ? waitIfRequested(session) : session.error(describeRefusal(reply));
+
+  const write = { kind: 'cib', operation: 'patch', input: patchset } as const;
+  const admitted = await admitChange(session, { before: cib, after: result.cib, write }, consent);
+  return (
+    admitted !== undefined &&
+    (await sendChange(session, admitted, describeRefusal)) &&
+    waitIfRequested(session)
+  );
 }
 
 function describeRefusal(reply: ChangeRefusal): string {

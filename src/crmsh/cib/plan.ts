@@ -11,14 +11,12 @@ import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { child } from '../../core/xml/element.ts';
 import { createWrite } from '../../planning/change.ts';
-import { createPlan, type Plan } from '../../planning/plan.ts';
-import { toRisks } from '../../planning/risks/finding.ts';
+import { judgePlan, type Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
-import { listRejections } from '../agents/before-write.ts';
 import { type RunCommand, runOnCopy } from '../session/copy.ts';
 import type { Session } from '../session/session.ts';
-import { passesRefusals, printWarnings, warnOfRisks } from './side-effects.ts';
+import { admitPlan } from './admit.ts';
 import { sendChange } from './stop-before-delete.ts';
 import { waitIfRequested } from './tool.ts';
 
@@ -35,18 +33,14 @@ export async function planCommand(
     });
   const changed = cib && (await runOnCopy(session, cib, run));
   if (cib === undefined || !changed) return false;
-  const plan = createPlan({ cib, ...hostTime() }, changed, {
-    effort: 'brief',
-    durations: await queryDurations(session),
-  });
-  for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
-  if (plan.problems.length > 0) return false;
-  const rejections = await listRejections(session, { before: cib, after: changed });
-  const risks = [...toRisks(rejections), ...plan.risks];
-  if (!passesRefusals(session, risks)) return false;
-  await printWarnings(session, { before: cib, after: changed });
-  warnOfRisks(session, risks, { isFromText });
+
+  const durations = await queryDurations(session);
+  const judged = judgePlan({ cib, ...hostTime() }, changed, { effort: 'brief', durations });
   const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
+  const admitted = await admitPlan(session, { ...judged, before: cib, after: changed, write, isFromText });
+  if (admitted === undefined) return false;
+
+  const { plan } = admitted;
   if (token !== plan.token) {
     printPlan(session, plan);
     if (write !== undefined)
@@ -57,7 +51,7 @@ export async function planCommand(
     );
   }
   if (write === undefined) return session.error('--token is only for changes of the configuration');
-  if (!(await sendChange(session, { original: cib, cib: changed }, write))) return false;
+  if (!(await sendChange(session, admitted))) return false;
   session.draft = undefined;
   return waitIfRequested(session);
 }

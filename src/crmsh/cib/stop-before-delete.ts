@@ -1,12 +1,12 @@
+import { checkConfirmation } from '../../client/confirmation.ts';
 import { describeFailedWrite } from '../../client/procedure.ts';
 import type { ChangeRefusal, ChangeReply } from '../../client/stop-before-deletion.ts';
 import { applyPatchset } from '../../core/cib/patchset/apply.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import type { Draft } from '../../core/crm-language/draft.ts';
-import type { ClientRequest } from '../../core/messages/client.ts';
 import { listNewPings } from '../../planning/new-pings.ts';
 import type { Session } from '../session/session.ts';
+import type { AdmittedChange } from './admit.ts';
 
 const describeRefusal = (reply: ChangeRefusal): string =>
   describeFailedWrite(
@@ -17,13 +17,16 @@ const describeRefusal = (reply: ChangeRefusal): string =>
 /** Sends the write of a change, after the stop of the active resources that it deletes, and the first values of its pings. Prints errors. */
 export async function sendChange(
   session: Session,
-  { original: before, cib: after }: Pick<Draft, 'original' | 'cib'>,
-  write: ClientRequest,
+  admitted: AdmittedChange,
   describe = describeRefusal,
 ): Promise<boolean> {
+  const { before, after, write } = admitted;
+  if (write === undefined) return true;
+
   const report = (reply: ChangeReply): boolean =>
     reply.ok || session.error(reply.isAborted ? reply.message : describe(reply));
-  const sendAtOnce = async (): Promise<boolean> => report(await session.request(write));
+  const sendAtOnce = async (): Promise<boolean> =>
+    report(await checkConfirmation(session, admitted, await session.requestUnjudged(write)));
   if (session.usesCibFile || sectionOf(before, 'resources') === sectionOf(after, 'resources'))
     return sendAtOnce();
   const { listDeletedResources, planStops } = await import('../../planning/deletion-stops.ts');
@@ -37,12 +40,17 @@ export async function sendChange(
   const input =
     write.operation === 'patch' ? write.input : createPatchset(before, after, { withoutVersions: true });
   return withClient(session, async client => {
-    // A draft can be much older than the cluster's state.
+    // A resource can have started while the user read the question.
     const present = await client.readInput();
     const changed = input && applyPatchset(present.cib, input);
     const stops = changed === undefined || 'refusal' in changed ? undefined : planStops(present, changed);
     if (input === undefined || (stops === undefined && !addsPing)) return sendAtOnce();
     const patch = { kind: 'cib', operation: 'patch', input, ...(write.force && { force: true }) } as const;
-    return report(await writeChange({ ...client, report: text => session.info(text.trim()) }, patch, stops));
+    return report(
+      await writeChange(
+        { ...client, report: text => session.info(text.trim()) },
+        { ...admitted, write: patch, stops },
+      ),
+    );
   });
 }

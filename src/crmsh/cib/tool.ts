@@ -1,7 +1,7 @@
 import { type ExitCode, exitNumber } from '../../core/model/exit-code.ts';
 import { executeTool, type Invocation } from '../../tools/shared/tool.ts';
 import type { Session } from '../session/session.ts';
-import { confirmCommand } from './side-effects.ts';
+import { admitCommand, type ShellConsent } from './admit.ts';
 
 type ToolRunner = (invocation: Invocation) => Promise<ExitCode>;
 
@@ -27,13 +27,14 @@ export async function runTool(session: Session, name: ToolName, args: readonly s
   return exitNumber(await TOOLS[name]({ args, environment, writeOutput, writeError })) === 0;
 }
 
-/** The same for a call that changes the CIB, after a warning about the services that it interrupts without naming them. */
+/** The same for a call that changes the CIB, after the admission of its result. */
 export const runChange = async (
   session: Session,
   name: ToolName,
   args: readonly string[],
+  consent: ShellConsent = {},
 ): Promise<boolean> =>
-  (await confirmCommand(session, copy => runTool(copy, name, args))) && runTool(session, name, args);
+  (await admitCommand(session, copy => runTool(copy, name, args), consent)) && runTool(session, name, args);
 
 /** With the option `wait`, waits until the cluster has no pending actions. A CIB file or a shadow CIB has none. */
 export async function waitIfRequested(session: Session): Promise<boolean> {

@@ -1,10 +1,12 @@
 /** `apply` makes the configuration match a file, and `export` writes such a file. */
 
+import type { AdmissionClient } from '../../client/admission.ts';
 import {
   type ApplyOutcome,
   type ApplyRequest,
   applyFile,
   describeMissingSetUp,
+  findAllowance,
   listRefusedKinds,
 } from '../../client/apply.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
@@ -18,14 +20,14 @@ import { planApplication } from '../../planning/apply/application.ts';
 import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
 import type { DeclaredFile } from '../../planning/apply/read-file.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
-import { createFailedPlan, type Plan, type PlanOptions } from '../../planning/plan.ts';
-import { toRisks } from '../../planning/risks/finding.ts';
+import { createEmptyPlan } from '../../planning/empty-plan.ts';
+import type { Plan, PlanOptions } from '../../planning/plan.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { hostTime } from '../../system/clock.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
-import { listRejections } from '../agents/before-write.ts';
 import { checkChangedAgents } from '../agents/check.ts';
 import { createProviderLookup } from '../agents/installed.ts';
+import { createAdmissionClient } from '../cib/admit.ts';
 import { withClient } from '../cib/client.ts';
 import { readSource } from '../cib/load.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
@@ -71,6 +73,8 @@ export async function runApply(session: Session, words: readonly string[]): Prom
   const outcome = await applyToCluster(session, source, {
     isCheck,
     allowed: RISK_KINDS.filter(kind => kinds.includes(kind)),
+    // That refusal names `--force`. A saved `force=yes` must not let a pipeline pass the others.
+    waives: cause => cause === 'no-quorum' && session.options.force,
   });
   if (outcome === undefined) return false;
   if (json) session.writeLine(JSON.stringify(outcome, undefined, 2));
@@ -110,16 +114,18 @@ async function prepare(
   input: ScheduleInput,
   file: DeclaredFile,
   options: PlanOptions = {},
-): Promise<ReturnType<typeof planApplication>> {
-  const application = planApplication(input, file, options);
+): Promise<ReturnType<typeof planApplication> & Pick<AdmissionClient, 'inspect'>> {
+  const application = { ...planApplication(input, file, options), inspect: async () => [] };
   const { plan, cib, stops } = application;
   if (plan.differences.length === 0) return application;
   const problems = (await session.validate(cib)).map(message => ({ message }));
-  if (problems.length > 0) return { ...application, plan: createFailedPlan(input.cib, problems) };
+  if (problems.length > 0)
+    return { ...application, plan: createEmptyPlan(input.cib, problems), findings: [] };
+
   const change = { before: input.cib, after: cib };
   await checkChangedAgents(session, change, 'warning');
-  const risks = [...toRisks(await listRejections(session, change)), ...plan.risks];
-  return { ...application, plan: { ...plan, risks }, stops: session.usesCibFile ? undefined : stops };
+  const { inspect } = createAdmissionClient(session, change);
+  return { ...application, inspect, stops: session.usesCibFile ? undefined : stops };
 }
 
 async function checkOffline(session: Session, source: Source): Promise<boolean> {
@@ -180,7 +186,7 @@ function printOutcome(
     lines.length > 0 && session.writeLine([`${title}:`, ...lines].join('\n  '));
   printSection(
     'Risks',
-    plan.risks.map(({ kind, message }) => `${kind}: ${message}`),
+    plan.risks.map(risk => `${findAllowance(risk)}: ${risk.message}`),
   );
   if (plan.differences.length > 0) printPlan(session, plan);
   printSection('Not from the file, and kept', kept);

@@ -10,7 +10,7 @@ import { formatXml } from '../../core/xml/format.ts';
 import { withConfiguration } from '../../planning/change.ts';
 import { readXmlFile } from '../../system/input-file.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
-import { confirmChange } from '../cib/side-effects.ts';
+import { admitChange } from '../cib/admit.ts';
 import { sendChange } from '../cib/stop-before-delete.ts';
 import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
@@ -105,17 +105,18 @@ async function commitShadow(session: Session, operand: string | undefined): Prom
     if (original === undefined) return false;
     const cib = reuseEqualBranches(original, withConfiguration(original, configuration));
     session.hasLoadedText = true;
-    if (!(await confirmChange(session, { before: original, after: cib, isFromText: true }))) return false;
     const write = {
       kind: 'cib',
       operation: 'replace',
       section: 'configuration',
       input: configuration,
     } as const;
+    const admitted = await admitChange(session, { before: original, after: cib, write, isFromText: true });
+    if (admitted === undefined) return false;
+
     return sendChange(
       session,
-      { original, cib },
-      write,
+      admitted,
       ({ message }) => `the cluster refused the configuration: ${message}`,
     );
   });

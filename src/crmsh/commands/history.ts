@@ -1,3 +1,4 @@
+import { lacksQuorum } from '../../client/quorum.ts';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { instant } from '../../core/base/time.ts';
@@ -18,7 +19,7 @@ import { listAgentMessages } from '../history/agent-messages.ts';
 import { createChronicle, type JoinedChronicle } from '../history/chronicle.ts';
 import { listEvents } from '../history/events.ts';
 import { formatLocalTime } from '../history/local-time.ts';
-import { lacksQuorum, queryRecord, readReportRecord } from '../history/record.ts';
+import { queryRecord, readReportRecord } from '../history/record.ts';
 import {
   collectHistory,
   createLastHour,

@@ -6,11 +6,9 @@ import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
-import { judgeConfirmation } from '../../planning/risks/confirmations.ts';
-import { toRisks } from '../../planning/risks/finding.ts';
+import { admitCommand, admitToolWrite } from '../cib/admit.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes } from '../cib/list-ids.ts';
-import { passesRefusals } from '../cib/side-effects.ts';
 import { runTool, waitIfRequested } from '../cib/tool.ts';
 import type { Command, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
@@ -138,8 +136,10 @@ export const NODE_LEVEL: Level = {
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: fence NODE');
+        if (!(await admitCommand(session, { verb: 'fence', subject: node }, { isConfirmed: true })))
+          return false;
         if (!(await session.confirm(`Fencing reboots ${node} and stops all its services. Continue`))) {
-          return session.error(`node ${node} was not fenced; "crm -F" skips the confirmation`);
+          return session.error(`node ${node} was not fenced; "crm --yes" confirms that`);
         }
         return requestFencing(session, {
           kind: 'fencer',
@@ -159,11 +159,10 @@ export const NODE_LEVEL: Level = {
       run: async (session, { words }) => {
         const node = words.slice(1).find(word => !word.startsWith('-'));
         if (node === undefined) return session.error('usage: clearstate NODE');
-        const cib = await session.queryCib();
-        if (cib === undefined || !passesRefusals(session, toRisks([judgeConfirmation(cib, node)])))
+        if (!(await admitCommand(session, { verb: 'confirm', subject: node }, { isConfirmed: true })))
           return false;
         if (!(await session.confirm(`Data can be lost if ${node} is still running. Is it down`))) {
-          return session.error(`node ${node} was not confirmed as down; "crm -F" skips the confirmation`);
+          return session.error(`node ${node} was not confirmed as down; "crm --yes" confirms that`);
         }
         return requestFencing(session, { kind: 'fencer', operation: 'confirm', target: nodeName(node) });
       },
@@ -179,7 +178,7 @@ export const NODE_LEVEL: Level = {
         if (node === undefined) return session.error('usage: delete NODE');
         if (session.usesCibFile)
           return session.error(`${NEEDS_CLUSTER}; "configure delete" removes a node from the configuration`);
-        return runTool(session, 'crm_node', ['--force', '--remove', node]);
+        return (await admitToolWrite(session)) && runTool(session, 'crm_node', ['--force', '--remove', node]);
       },
       complete: listNodes,
     },

@@ -32,7 +32,7 @@ export async function reloadUnits(session: Session, id: string): Promise<boolean
     if (result.status === RELOAD_REJECTED)
       await session.request({ kind: 'cib', ...createFailureWrite({ resource, node }) });
     if (result.status === 0)
-      await session.request({ kind: 'cib', ...createFailureDeletion({ resource, node }) });
+      await session.requestUnjudged({ kind: 'cib', ...createFailureDeletion({ resource, node }) });
 
     // A bad configuration must not reach the other instances of a clone.
     if (!reportFailures(session, [host], [result], `reload ${resource}`)) return false;

@@ -4,10 +4,9 @@ import { formatList } from '../../core/base/text.ts';
 import { createWrite } from '../../planning/change.ts';
 import { planRemoval } from '../../planning/service-removal.ts';
 import { hostTime } from '../../system/clock.ts';
-import { confirmChange } from '../cib/side-effects.ts';
+import { admitChange, confirmOnTerminal } from '../cib/admit.ts';
 import { sendChange } from '../cib/stop-before-delete.ts';
 import { waitIfRequested } from '../cib/tool.ts';
-import { confirmOnTerminal } from '../postgresql/audits.ts';
 import type { Session } from '../session/session.ts';
 
 export async function removeService(session: Session, id: string): Promise<boolean> {
@@ -18,12 +17,13 @@ export async function removeService(session: Session, id: string): Promise<boole
 
   const { cib: after, deleted, warnings, notes } = removal;
   const isPlan = session.options.plan === true;
-  if (!(await confirmChange(session, { before, after }))) return false;
+  const admitted = await admitChange(session, { before, after, write });
+  if (admitted === undefined) return false;
   if (!isPlan && !(await confirmOnTerminal(session, `Stop ${id}, and delete ${formatList(deleted)}`)))
     return false;
 
   // The write fails if the configuration has changed since the checks.
-  if (!(await sendChange(session, { original: before, cib: after }, write))) return false;
+  if (!(await sendChange(session, admitted))) return false;
   if (!isPlan) session.info(`deleted: ${deleted.join(', ')}`);
   for (const note of notes) session.info(note);
   for (const warning of warnings) session.warn(warning);

@@ -12,6 +12,7 @@ import {
 import { isTrue } from '../../core/model/boolean.ts';
 import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { admitToolWrite } from '../cib/admit.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
 import { runChange, runTool, waitIfRequested } from '../cib/tool.ts';
@@ -247,7 +248,7 @@ export const RESOURCE_LEVEL: Level = {
       summary: 'let the cluster start and stop resources again',
       hasPlan: true,
       disturbsProcedures: false,
-      help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm -F" ends it.',
+      help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm --yes" ends it.',
       run: async (session, { words: [, ...ids] }) =>
         ids.length === 0
           ? session.error('usage: manage RSC …')
@@ -443,7 +444,7 @@ unstash  move the value back to the configuration
 delete   delete the parameter and its value
 show     print the value
 check    compare the value with its digest`,
-      run: (session, { words: [, id, action = '', name, ...values] }) => {
+      run: async (session, { words: [, id, action = '', name, ...values] }) => {
         const isComplete =
           id !== undefined && name !== undefined && values.length === (action === 'set' ? 1 : 0);
         if (!isComplete || !SECRET_ACTIONS.includes(action))
@@ -451,6 +452,14 @@ check    compare the value with its digest`,
         if (session.shadow !== undefined && action !== 'show' && action !== 'check')
           return session.error('secrets are files on the nodes, which a shadow CIB cannot hold');
         const command = action === 'show' ? 'get' : action;
+        const isChange = action !== 'show' && action !== 'check';
+        if (
+          isChange &&
+          !(await admitToolWrite(session, cib =>
+            action === 'delete' ? deleteParameter(cib, id, name) : cib,
+          ))
+        )
+          return false;
         return runTool(session, 'cibsecret', ['--', command, id, name, ...values]);
       },
       complete: (session, words) => (words.length === 1 ? listResources(session) : SECRET_ACTIONS),
@@ -465,6 +474,16 @@ check    compare the value with its digest`,
     }),
   },
 };
+
+function deleteParameter(cib: XmlElement, id: string, name: string): XmlElement {
+  const resource = listObjects(cib).find(object => object.id === id && isResource(object.kind));
+  if (resource === undefined) return cib;
+  return setAttributeValue(
+    cib,
+    { kind: resource.kind, object: id, set: 'instance_attributes', name },
+    undefined,
+  );
+}
 
 async function locateResources(session: Session, ids: readonly string[]): Promise<boolean> {
   let ok = true;

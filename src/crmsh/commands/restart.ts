@@ -3,7 +3,7 @@ import { type Failure, failWith } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
-import { confirmCommand } from '../cib/side-effects.ts';
+import { admitCommand } from '../cib/admit.ts';
 import { runTool } from '../cib/tool.ts';
 import { auditPrimaries } from '../postgresql/audits.ts';
 import { tryStandbyFirst } from '../postgresql/restart.ts';
@@ -51,7 +51,7 @@ export async function restartResources(session: Session, words: readonly string[
     if (!(await checkTablesForRestart(session, primary, { mayEmpty }))) return false;
 
   for (const id of ids) {
-    if (!(await confirmCommand(session, { verb: 'restart', subject: id, node }))) return false;
+    if (!(await admitCommand(session, { verb: 'restart', subject: id, node }))) return false;
     // While one copy restarts, the others keep running.
     const database =
       node === undefined ? primaries.find(primary => id === primary.id || id === primary.server) : undefined;

@@ -161,7 +161,7 @@ export const SCRIPT_LEVEL: Level = {
         reportConditions(session, filled.conditions);
         const problems = await loadRecipe(session, filled.text);
         const ok = problems !== undefined && reportProblems(session, problems);
-        const isCommitted = ok && (await commitDraft(session, { force: false }));
+        const isCommitted = ok && (await commitDraft(session));
         session.draft = undefined;
         if (isCommitted) for (const note of filled.notes) session.info(note);
         return isCommitted;

@@ -53,7 +53,7 @@ delete    delete the state of the ticket, so that it counts as never granted
 show      show whether the ticket is granted
 time      show when the ticket was granted last
 
-The option --force confirms grant, revoke and delete.`,
+grant, revoke and delete ask first; "crm --yes" confirms them.`,
       run: async (session, { words: [, action = '', id, ...rest] }) => {
         const change = lookUp(CHANGES, action);
         const isQuery = action === 'show' || action === 'time';
@@ -62,8 +62,16 @@ The option --force confirms grant, revoke and delete.`,
             `usage: ticket ${USAGE}; actions: ${[...Object.keys(CHANGES), 'show', 'time'].join(', ')}`,
           );
         if (isQuery) return printTicket(session, action, id);
-        const force = session.options.force ? ['--force'] : [];
-        return runChange(session, 'crm_ticket', ['--ticket', id, ...(change ?? []), ...force]);
+
+        const movesTicket = ['grant', 'revoke', 'delete'].includes(action);
+        const danger = `nothing checks whether another site has ticket ${id}`;
+        if (movesTicket && !(await session.confirm(`With ${action}, ${danger}. Continue`)))
+          return session.error(`nothing was changed: ${danger}; "crm --yes" confirms the ${action}`);
+
+        const force = movesTicket || session.options.force ? ['--force'] : [];
+        return runChange(session, 'crm_ticket', ['--ticket', id, ...(change ?? []), ...force], {
+          isConfirmed: movesTicket,
+        });
       },
       complete: (session, words) =>
         words.length === 1 ? [...Object.keys(CHANGES), 'show', 'time'] : listTickets(session),

@@ -3,7 +3,7 @@ import { parsePattern } from '../../core/base/pattern.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
-import { confirmCommand } from '../cib/side-effects.ts';
+import { admitCommand } from '../cib/admit.ts';
 import { runTool } from '../cib/tool.ts';
 import type { Session } from '../session/session.ts';
 
@@ -20,7 +20,7 @@ export async function setTransientAttribute(
     node,
     ...(value === undefined ? ['--delete'] : ['--update', value]),
   ];
-  if (!(await confirmCommand(session, copy => setTransientAttribute(copy, { node, name }, value))))
+  if (!(await admitCommand(session, copy => setTransientAttribute(copy, { node, name }, value))))
     return false;
   if (!session.usesCibFile) return runTool(session, 'attrd_updater', args);
   if (session.shadow !== undefined)

@@ -1,13 +1,15 @@
 import { isAddress } from '../../core/health/addresses.ts';
 import { listInspections } from '../../planning/agents/candidates.ts';
-import { toRisks } from '../../planning/risks/finding.ts';
-import { findSideEffects } from '../../planning/side-effects.ts';
+import { createWrite } from '../../planning/change.ts';
 import { hostTime } from '../../system/clock.ts';
 import { inspectHosts } from '../agents/inspect-hosts.ts';
+import { admitChange, type ShellConsent } from '../cib/admit.ts';
 import { commitDraft, reportProblems, verifyDraft } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
-import { passesRefusals } from '../cib/side-effects.ts';
 import type { Session } from '../session/session.ts';
+
+/** The hosts are changed by now, and `checkDraft` has admitted the text. But without quorum its write would be dropped. */
+const ADMITTED_BEFORE: ShellConsent = { isConfirmed: true, waives: cause => cause !== 'no-quorum' };
 
 /** The commit comes after the changes of the hosts, so it must not be the first to refuse. */
 async function checkDraft(session: Session): Promise<boolean> {
@@ -15,10 +17,12 @@ async function checkDraft(session: Session): Promise<boolean> {
   if (draft === undefined || !(await verifyDraft(session, { isCommit: true }))) return false;
 
   // The set-up itself takes the server from systemd, so the hosts are inspected only for the address.
-  const input = { cib: draft.original, ...hostTime() };
-  const inspections = listInspections(input, draft.cib, isAddress);
-  const harms = await inspectHosts(session, draft.cib, inspections);
-  return passesRefusals(session, [...toRisks(harms), ...findSideEffects(input, draft.cib, []).risks]);
+  const { original: before, cib: after } = draft;
+  const inspections = listInspections({ cib: before, ...hostTime() }, after, isAddress);
+  const inspect = () => inspectHosts(session, after, inspections);
+
+  const change = { before, after, write: createWrite(before, after), inspect };
+  return (await admitChange(session, change, { isConfirmed: true })) !== undefined;
 }
 
 /** Adds the resources of a set-up. Without `commits`, only checks the text: a set-up does that before it changes a host. */
@@ -29,7 +33,7 @@ export async function configure(
 ): Promise<boolean> {
   const problems = await loadStatements(session, text);
   const isLoaded = problems !== undefined && reportProblems(session, problems);
-  const ok = isLoaded && (await (commits ? commitDraft(session, { force: true }) : checkDraft(session)));
+  const ok = isLoaded && (await (commits ? commitDraft(session, ADMITTED_BEFORE) : checkDraft(session)));
   session.draft = undefined;
   return ok;
 }

@@ -32,7 +32,7 @@ async function recordLeader(session: Session, request: Request, leader: string):
   const pair = element('nvpair', { id: (old && idOf(old)) ?? `${RECORD_SET}-${name}`, name, value: leader });
   const input = old === undefined ? element('cluster_property_set', { id: RECORD_SET }, [pair]) : pair;
 
-  const reply = await session.request({
+  const reply = await session.requestUnjudged({
     kind: 'cib',
     operation: 'modify',
     section: 'crm_config',

@@ -11,7 +11,6 @@ import { describeEvent } from '../../core/events/sentences.ts';
 import { describeIncident, findNode } from '../../core/events/story.ts';
 import { parseEventFile } from '../../core/messages/event-file.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
-import { attribute } from '../../core/xml/element.ts';
 import type { Session } from '../session/session.ts';
 import type { Chronicle } from './story.ts';
 
@@ -25,11 +24,6 @@ export async function queryRecord(session: Session): Promise<readonly ClusterEve
   const remedy =
     reply.refusal === 'not-connected' || reply.refusal === 'invalid' ? remedies[reply.refusal] : '';
   return failWith(`cannot read the history: ${reply.message}${remedy}`);
-}
-
-export async function lacksQuorum(session: Session): Promise<boolean> {
-  const reply = await session.request({ kind: 'controller', operation: 'quorum' });
-  return reply.ok && reply.output !== undefined && attribute(reply.output, 'quorate') !== 'true';
 }
 
 /** The events of all nodes in a report. Reports of Pacemaker and of earlier releases have none. */

@@ -72,7 +72,7 @@ export async function recordPrimary(
     generation: record?.generation ? record.generation + 1 : 0,
     primary: name,
   };
-  const reply = await session.request({
+  const reply = await session.requestUnjudged({
     kind: 'cib',
     ...createRecordWrite(getProperties(status), server, next),
   });

@@ -6,7 +6,7 @@ import { performCall } from '../../core/cib/perform-call.ts';
 import { createRestartEnd, listRestartRequests } from '../../core/cib/restart-request.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { withAttribute, withChildren } from '../../core/xml/element.ts';
-import { listRefusals } from '../../planning/risks/risk.ts';
+import { selectRefusals } from '../../planning/risks/finding.ts';
 import { findSideEffects } from '../../planning/side-effects.ts';
 import { restartResources } from '../commands/restart.ts';
 import { auditPrimaries } from './audits.ts';
@@ -157,7 +157,9 @@ for (const subject of ['postgresql', SERVER, `${SERVER}:0`])
   test(`a restart of ${subject} is refused on the node of the primary, and on no other`, () => {
     const { cib } = new DatabaseHosts();
     const findRefusals = (node?: string) =>
-      listRefusals(findSideEffects({ cib, now: NOW }, cib, [{ verb: 'restart', subject, node }]).risks);
+      selectRefusals(
+        findSideEffects({ cib, now: NOW }, cib, { steps: [{ verb: 'restart', subject, node }] }).findings,
+      );
 
     assert.match(findRefusals('a')[0]?.message, /^a restart on a would move the primary of postgresql/);
     assert.deepEqual(findRefusals('b'), []);

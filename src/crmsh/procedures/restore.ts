@@ -14,7 +14,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { createWrite } from '../../planning/change.ts';
 import { formatNames } from '../../planning/names.ts';
-import { createPlan } from '../../planning/plan.ts';
+import { judgePlan } from '../../planning/plan.ts';
 import { hasResources } from '../../planning/procedures/restore.ts';
 import {
   createRestoredCib,
@@ -24,8 +24,10 @@ import {
   type RestoreAction,
   type RestoreGoal,
 } from '../../planning/procedures/restore-steps.ts';
+import type { Cause } from '../../planning/risks/finding.ts';
 import { readInputFile } from '../../system/input-file.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
+import { type AdmittedChange, admitPlan } from '../cib/admit.ts';
 import {
   markProcedure,
   parseTimeout,
@@ -35,7 +37,6 @@ import {
   withClient,
 } from '../cib/client.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
-import { warnOfRisks } from '../cib/side-effects.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { type ClusterHost, COROSYNC_CONF, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
@@ -139,18 +140,13 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
   const { session, client, cib: saved, isPlan } = restore;
   const input = await client.readInput();
   const { cib, kept, warnings } = createRestoredCib(input.cib, saved);
-  const plan = createPlan(input, cib, { durations: await queryDurations(session) });
-  const problems = [
-    ...plan.problems.map(({ object, message }) => `${object}: ${message}`),
-    ...(await session.validate(cib)),
-  ];
-  if (problems.length > 0) return reportResult(session, { outcome: 'refused', lines: problems });
+  const admitted = await admitRestore(session, input, cib);
+  if (admitted === undefined) return false;
   const hosts = session.accept(await selectHosts(session, []));
   const comparisons = hosts && session.accept(await compareFiles(restore, hosts));
   if (comparisons === undefined) return false;
-  printPlan(session, plan);
+  printPlan(session, admitted.plan);
   for (const warning of warnings) session.warn(warning);
-  warnOfRisks(session, plan.risks);
   const print = (title: string, lines: readonly string[]) =>
     lines.length > 0 && session.writeLine([`${title}:`, ...lines].join('\n  '));
   const updates = comparisons.filter(({ secrets }) => secrets.length > 0);
@@ -165,10 +161,29 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
     ...new Set(comparisons.flatMap(({ others }) => others.map(({ path }) => path))),
   ]);
   if (isPlan) return reportResult(session, { outcome: 'done', lines: ['The cluster has not been changed.'] });
-  const isChanged = updates.length > 0 || createWrite(input.cib, cib) !== undefined;
+  const isChanged = updates.length > 0 || admitted.write !== undefined;
   if (isChanged && !(await confirmRestore(restore))) return false;
   const unreadNodes = comparisons.flatMap(({ host, mayLackSecrets }) => (mayLackSecrets ? host.name : []));
   return reportResult(session, await restoreCib(restore, { confirmed: input, updates, unreadNodes }));
+}
+
+/** Prints errors. A restore is an emergency, so a host that does not answer cannot prevent it. */
+async function admitRestore(
+  session: Session,
+  input: ScheduleInput,
+  after: XmlElement,
+): Promise<AdmittedChange | undefined> {
+  const errors = await session.validate(after);
+  for (const error of errors) session.error(error);
+  if (errors.length > 0) return undefined;
+
+  // On new hosts, the harms of the backup are old ones: its cluster has run with them.
+  const isNew = !hasResources(input.cib);
+  const waives = (cause: Cause): boolean => cause === 'silent-host' || (isNew && cause !== 'no-quorum');
+
+  const judged = judgePlan(input, after, { durations: await queryDurations(session) });
+  const write = createWrite(input.cib, after);
+  return admitPlan(session, { ...judged, before: input.cib, after, write, isFromText: true }, { waives });
 }
 
 /** The files of the backup that a host lacks, or has with another content. */

@@ -2,7 +2,7 @@ import type { Connection } from '../../client/connection.ts';
 import { describeError, type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
-import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import type { CibRequest, ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import type { hostTime } from '../../system/clock.ts';
 import type { InputText } from '../../system/input-file.ts';
@@ -66,6 +66,11 @@ export const DEFAULT_OPTIONS: ShellOptions = {
   editor: '',
   pager: '',
 };
+
+/** Any request but a write to the configuration, which needs the admission: `cib/admit.ts`. */
+type HarmlessRequest =
+  | Exclude<ClientRequest, CibRequest>
+  | (CibRequest & ({ readonly operation: 'query' } | { readonly section: 'status' }));
 
 /** With `cannotConnect`, no daemon on this host has got the request. */
 type SessionReply = ClientReply & { readonly cannotConnect?: true };
@@ -153,7 +158,12 @@ export class Session {
   }
 
   /** Sends a request and connects first if necessary. A failed connection does not throw: the reply is a refusal. */
-  async request(request: ClientRequest, { mayBeLost = false } = {}): Promise<SessionReply> {
+  request(request: HarmlessRequest, options?: { readonly mayBeLost: boolean }): Promise<SessionReply> {
+    return this.requestUnjudged(request, options);
+  }
+
+  /** Can also change the configuration: for an admitted write, the hold of a procedure, and a note of an agent or a daemon. */
+  async requestUnjudged(request: ClientRequest, { mayBeLost = false } = {}): Promise<SessionReply> {
     try {
       this.#connection ??= this.io.connect(this.environment);
       const reply = await (await this.#connection).request(request);
@@ -203,7 +213,12 @@ export class Session {
 
   /** Asks the user a yes-or-no question. Without a terminal the answer is yes with `--yes` or `--force`, otherwise no. */
   async confirm(question: string): Promise<boolean> {
-    if (this.options.yes || this.options.force) return true;
+    return this.options.yes === true || this.confirmOverride(question);
+  }
+
+  /** Asks whether to go on despite an error. Only a person or `--force` decides that, and not `--yes`. */
+  async confirmOverride(question: string): Promise<boolean> {
+    if (this.options.force) return true;
     if (this.options.answerNo || this.promptUser === undefined) return false;
     for (;;) {
       const answer = (await this.promptUser(`${question} (y/n)? `)).trim().toLowerCase();

@@ -51,7 +51,11 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   },
   colorscheme: { field: 'colorScheme', summary: 'colors of the printed configuration', ...COLOR_SCHEME },
   editor: { field: 'editor', summary: 'text editor (default: $EDITOR, or vi)', ...PROGRAM },
-  force: { field: 'force', summary: 'skip confirmations and ignore warnings', ...BOOLEAN },
+  force: {
+    field: 'force',
+    summary: 'override refusals and errors, and answer all questions with yes',
+    ...BOOLEAN,
+  },
   'manage-children': {
     field: 'manageChildren',
     summary: 'whether commands for a group or clone delete contradicting meta attributes of its members',

@@ -7,12 +7,12 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type ChangeProblem, createWrite } from '../change.ts';
 import { listDeletedResources, planStops, selectActive } from '../deletion-stops.ts';
-import { createFailedPlan, createPlan, type Plan, type PlanOptions } from '../plan.ts';
+import { createEmptyPlan } from '../empty-plan.ts';
+import { type JudgedPlan, judgePlan, type PlanOptions } from '../plan.ts';
 import { mergeFile } from './merge-file.ts';
 import type { DeclaredFile } from './read-file.ts';
 
-export interface Application {
-  readonly plan: Plan;
+export interface Application extends JudgedPlan {
   /** Names the objects and values that the configuration has besides the file. */
   readonly kept: readonly string[];
   /** The conditions and notes of the recipe lines that are new. */
@@ -32,10 +32,10 @@ export function planApplication(
 ): Application & { readonly cib: XmlElement } {
   const { cib, kept, ignored, notes, setUps, ...merged } = mergeFile(input.cib, file);
   const problems = [...merged.problems, ...listUnstoppable(input, cib)];
-  const plan =
+  const { plan, findings } =
     problems.length > 0
-      ? createFailedPlan(input.cib, problems)
-      : createPlan(input, cib, { effort: 'thorough', ...options });
+      ? { plan: createEmptyPlan(input.cib, problems), findings: [] }
+      : judgePlan(input, cib, { effort: 'thorough', ...options });
   const warnings =
     ignored.length === 0 ? [] : [{ message: `this state in the file is ignored: ${ignored.join(', ')}` }];
   return {
@@ -43,6 +43,7 @@ export function planApplication(
     kept,
     notes,
     setUps,
+    findings,
     plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
     write: createWrite(input.cib, cib),
     stops: plan.problems.length > 0 ? undefined : planStops(input, cib),

@@ -8,7 +8,8 @@ import { type Schedule, type ScheduleInput, schedule } from '../../core/schedule
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { createWrite } from '../change.ts';
-import { createFailedPlan, createPlan, type Plan } from '../plan.ts';
+import { createEmptyPlan } from '../empty-plan.ts';
+import { createPlan, type Plan } from '../plan.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
 import { listOutages, takeCensus } from './census.ts';
 import { describeLastReplicas, listServices, nameService } from './copies.ts';
@@ -226,7 +227,7 @@ export function planProcedure(
   const present = schedule(current);
   const begun = beginProcedure(current, present, request);
   const refuse = (refusals: readonly string[]) => {
-    const plan = createFailedPlan(input.cib, []);
+    const plan = createEmptyPlan(input.cib, []);
     return { refusals, steps: [], notes: [], warnings: [], slots: [], plan, result: input };
   };
   if ('refusals' in begun) return refuse(begun.refusals);
@@ -250,7 +251,7 @@ export function planProcedure(
   });
   const { cib, lines, dependsOnScores } = endProcedure(current, status, procedure);
   const plan = {
-    ...plans.reduce(appendPlan, createFailedPlan(input.cib, [])),
+    ...plans.reduce(appendPlan, createEmptyPlan(input.cib, [])),
     differences: createPlan(start, cib, { isQuick: true }).differences,
   };
   const notes = dependsOnScores

@@ -1,4 +1,4 @@
-/** The one check that each change of the shell, the page and the API passes. Only a host can add the rejections of its agents. */
+/** The findings that the two configurations and the planned actions show. `client/admission.ts` adds those of the hosts. */
 
 import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { isSamePlace } from '../../core/cib/note-fields.ts';
@@ -23,6 +23,8 @@ import { listEscapedStates } from './effective-state.ts';
 import { createFinding, type Finding, formatFinding } from './finding.ts';
 import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
+import { listLastFencing } from './last-fencing.ts';
+import { listMixedReleaseRisks } from './mixed-releases.ts';
 import type { Outlook } from './new-findings.ts';
 import { listPrimaryRestarts } from './primary-restarts.ts';
 import { listLostProtections } from './protections.ts';
@@ -79,7 +81,9 @@ function judgeConfiguration(
   const ended = listEndedStates(comparison);
 
   return [
+    ...listMixedReleaseRisks(input.cib, changed),
     ...listHarms(comparison),
+    ...listLastFencing(comparison),
     // On paper a fenced node never returns, so the outlook would have too few nodes.
     ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
     ...listDeletedDeployments(comparison),

@@ -27,6 +27,7 @@ const RULES = {
   'granted-ticket': asked('protection'),
 
   // The protections of data.
+  'last-fencing': refused('protection'),
   'untied-writer': refused('protection'),
   'outdated-replica': refused('protection'),
   'deleted-deployment': refused('protection'),

@@ -40,10 +40,9 @@ for (const [title, state] of [
     assert.deepEqual(listRefusals(cib, load(cib, LIMIT)), []);
   });
 
-test('a removal, an undo and another change are accepted beside the release before', () => {
+test('a removal and another change are accepted beside the release before', () => {
   const mixed = withNodeState(PREVIOUS);
   const limited = load(mixed, LIMIT);
   assert.deepEqual(listRefusals(limited, mixed), []);
-  assert.deepEqual(listRefusals(mixed, limited, { isUndo: true }), []);
   assert.deepEqual(listRefusals(limited, load(limited, `${LIMIT}${define('web')}`)), []);
 });

@@ -6,7 +6,7 @@ import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { AgentCatalogue } from '../agent-catalogue.ts';
 import { readInstalledAgent, readInstalledUnit } from '../agent-metadata.ts';
-import { prepareChange } from '../commit.ts';
+import { admitChange } from '../commit.ts';
 import { reportMissing } from '../errors.ts';
 import type { Services } from '../services.ts';
 import { defineRoute, type Route } from './route.ts';
@@ -79,7 +79,7 @@ export function createCatalogueRoute({ agents }: Services): Route {
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
 async function validateChange(caller: Caller, change: Change) {
   requireWriteAccess(caller, 'resources');
-  const ids = new Set((await prepareChange(caller, change)).plan.differences.map(({ id }) => id));
+  const ids = new Set((await admitChange(caller, change)).plan.differences.map(({ id }) => id));
   const problems = [];
   for (const object of await caller.queryPlanner(readState(caller).cib, 'objects', change)) {
     if (object.agent === '' || !ids.has(object.id)) continue;

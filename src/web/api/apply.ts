@@ -1,12 +1,16 @@
 /** `crm apply` and `crm export`. */
 
 import { z } from 'zod';
-import { type ApplyOutcome, applyFile, describeMissingSetUp, listRefusedKinds } from '../../client/apply.ts';
-import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import type { Application } from '../../planning/apply/application.ts';
+import {
+  type ApplyOutcome,
+  type ApplyRequest,
+  applyFile,
+  describeMissingSetUp,
+  listRefusedKinds,
+} from '../../client/apply.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { type Caller, mayUseSecrets, readWholeState, requireWriteAccess } from '../access.ts';
-import { checkWrite, completePlan, recordCommit, requireToken } from '../commit.ts';
+import { checkWrite, inspectChange, recordCommit, requireToken, requireValidPlan } from '../commit.ts';
 import { ApiError } from '../errors.ts';
 import { createWebClient } from '../procedure-client.ts';
 import { defineRoute } from './route.ts';
@@ -18,7 +22,7 @@ const OPTIONS = COMMIT_OPTIONS.omit({ force: true }).extend({
     .string()
     .regex(new RegExp(`^${KIND}(?:,${KIND})*$`))
     .optional()
-    .describe('The accepted kinds of risks, with commas'),
+    .describe('The accepted kinds of risks, with commas. Only harm accepts a refusal'),
 });
 
 export const APPLY_ROUTES = [
@@ -60,15 +64,15 @@ async function applyText(
   const isCheck = options.plan !== undefined;
   readWholeState(caller);
   if (!isCheck) requireWriteAccess(caller, 'resources');
-  const prepare = async ({ cib }: ScheduleInput): Promise<Application> => {
-    const prepared = await caller.queryPlanner(cib, 'application', {
+  const prepare: ApplyRequest['prepare'] = async ({ cib }) => {
+    const { agents, ...prepared } = await caller.queryPlanner(cib, 'application', {
       text,
       durations: caller.history.journal.durations,
     });
-    const plan = await completePlan(caller, prepared);
+    requireValidPlan(prepared.plan);
     if (mayUseSecrets(caller)) checkWrite(caller, prepared.write);
-    requireToken(plan, options.token);
-    return { ...prepared, plan };
+    requireToken(prepared.plan, options.token);
+    return { ...prepared, inspect: () => inspectChange(caller, agents) };
   };
   const allowed = RISK_KINDS.filter(kind => options.allow?.split(',').includes(kind));
   const { failure, ...outcome } = await applyFile(createWebClient(caller), { prepare, allowed, isCheck });

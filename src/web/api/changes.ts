@@ -5,7 +5,7 @@ import { formatConfigurationVersion } from '../../core/cib/version.ts';
 import type { Change } from '../../planning/change.ts';
 import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../planning/steps.ts';
 import { type Caller, requireCib } from '../access.ts';
-import { type CommitOptions, commitChange, prepareChange } from '../commit.ts';
+import { admitChange, type CommitOptions, commitChange } from '../commit.ts';
 import { ApiError } from '../errors.ts';
 import { APPLY_ROUTES } from './apply.ts';
 import { defineRoute } from './route.ts';
@@ -32,7 +32,7 @@ export const CHANGE_ROUTES = [
     access: 'idle',
     body: CHANGE.extend({ assumptions: ASSUMPTIONS.optional() }),
     reply: PLAN,
-    handle: async (caller, _, change) => (await prepareChange(caller, change)).plan,
+    handle: async (caller, _, change) => (await admitChange(caller, change)).plan,
   }),
   defineRoute({
     method: 'post',

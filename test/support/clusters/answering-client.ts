@@ -24,6 +24,7 @@ export function createClient(...replies: ClientReply[]) {
   const client: ProcedureClient = {
     readInput: async () => ({ cib, now }),
     request: async request => {
+      if (request.kind === 'controller') return OK;
       if (request.operation !== 'query') writes.push(request);
       return replies.shift() ?? OK;
     },

@@ -202,7 +202,7 @@ export class DatabaseHosts {
       injector.pass<ClientReply>(
         {
           label: `${call.kind} ${call.operation}`,
-          kind: call.operation === 'query' || call.section === 'status' ? 'read' : 'change',
+          kind: ['query', 'quorum'].includes(call.operation) || call.section === 'status' ? 'read' : 'change',
         },
         () => this.#answer(call),
         {

@@ -11,7 +11,9 @@ import { listOptionNames } from '../../../core/model/options/renamed-options.ts'
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';
 import { keepLimit } from '../../../planning/risks/access.ts';
+import { admitChange } from '../../cib/admit.ts';
 import { openDraft } from '../../cib/commit.ts';
+import { sendChange } from '../../cib/stop-before-delete.ts';
 import type { Command } from '../../session/command.ts';
 import type { Session } from '../../session/session.ts';
 
@@ -41,14 +43,7 @@ An active resource is deleted only with --force. The commit then stops it first;
       if (from === undefined || to === undefined || extraWords.length > 0) {
         return session.error('usage: rename OLD NEW');
       }
-      return editDraft(session, async draft => {
-        const [active] = session.options.force ? [] : await findActiveResources(session, [from]);
-        return active === undefined
-          ? renameObject(draft.cib, { from, to })
-          : failWith(
-              `resource ${from} is active on node ${active.node}; "crm --force" renames it anyway, ${active.hasMembers ? 'while its members continue' : 'which restarts it and the resources that depend on it'}`,
-            );
-      });
+      return editDraft(session, draft => renameResource(session, draft, { from, to }));
     },
     complete: listIds,
   },
@@ -104,22 +99,51 @@ An active resource is deleted only with --force. The commit then stops it first;
     },
   },
   upgrade: {
-    usage: 'force',
+    usage: '',
+    otherWords: ['force'],
     summary: 'convert the configuration to the newest schema version',
     hasPlan: true,
     disturbsProcedures: false,
-    run: async (session, { words }) => {
-      const isForced = session.options.force || words.includes('force') || words.includes('--force');
-      if (!isForced) return session.error('an upgrade cannot be undone; "upgrade force" confirms it');
-      if (session.draft?.isChanged) {
-        return session.error('there are uncommitted changes; "commit" or "refresh" them before the upgrade');
-      }
-      const reply = await session.request({ kind: 'cib', operation: 'upgrade', force: true });
-      session.draft = undefined;
-      return reply.ok || session.error(`the cluster refused the upgrade: ${reply.message}`);
-    },
+    run: (session, { words }) => upgradeSchema(session, words),
   },
 };
+
+async function upgradeSchema(session: Session, words: readonly string[]): Promise<boolean> {
+  const isConfirmed =
+    words.includes('force') ||
+    words.includes('--force') ||
+    (await session.confirm('An upgrade cannot be undone. Continue'));
+  if (!isConfirmed) return session.error('an upgrade cannot be undone; "crm --yes" confirms it');
+  if (session.draft?.isChanged)
+    return session.error('there are uncommitted changes; "commit" or "refresh" them before the upgrade');
+
+  // The converted configuration means the same.
+  const write = { kind: 'cib', operation: 'upgrade', force: true } as const;
+  const cib = await session.queryCib();
+  const admitted = cib && (await admitChange(session, { before: cib, after: cib, write }));
+  session.draft = undefined;
+  return (
+    admitted !== undefined &&
+    sendChange(session, admitted, ({ message }) => `the cluster refused the upgrade: ${message}`)
+  );
+}
+
+async function renameResource(
+  session: Session,
+  draft: Draft,
+  ids: { readonly from: string; readonly to: string },
+): Promise<ChangeResult> {
+  const [active] = await findActiveResources(session, [ids.from]);
+  if (active === undefined) return renameObject(draft.cib, ids);
+
+  const state = `resource ${ids.from} is active on node ${active.node}`;
+  const effect = active.hasMembers
+    ? 'while its members continue'
+    : 'which restarts it and the resources that depend on it';
+  return (await session.confirm(`The ${state}. Rename it, ${effect}`))
+    ? renameObject(draft.cib, ids)
+    : failWith(`${state}; "crm --yes" renames it anyway, ${effect}`);
+}
 
 async function listIds(session: Session): Promise<readonly string[]> {
   const draft = await openDraft(session);

@@ -33,7 +33,7 @@ async function defineObject(session: Session, { text, words }: InputLine): Promi
     await completeLoadedPrimitives(session, 'statement');
   }
   const fitsAgent = await checkLoadedAgents(session, draft, words[0] === 'xml' ? 'warning' : 'error');
-  if (!fitsAgent && !(await session.confirm('Accept the statement anyway'))) {
+  if (!fitsAgent && !(await session.confirmOverride('Accept the statement anyway'))) {
     draft.undoLoad();
     return session.error('nothing was changed; "crm --force" accepts the statement');
   }
@@ -75,7 +75,7 @@ export const CONFIGURE_LEVEL: Level = {
       help: `Only the changes are sent: concurrent changes of other users to other parts are kept.
 With "force", the configuration is committed despite errors. --plan only prints the difference, the actions,
 the interruptions and a token; with --token, the commit fails if that plan is no longer true.`,
-      run: (session, { words }) => commitDraft(session, { force: words.includes('force') }),
+      run: (session, { words }) => commitDraft(session, { isForced: words.includes('force') }),
     },
     verify: {
       usage: '',
@@ -94,8 +94,7 @@ the interruptions and a token; with --token, the commit fails if that plan is no
 
 /** Commits the changes unless the user refuses. Without a terminal, or for a single command, there is no question. */
 async function commitOrDiscard(session: Session): Promise<boolean> {
-  const { force } = session.options;
-  const mustConfirm = session.promptUser !== undefined && !session.isSingleCommand && !force;
+  const mustConfirm = session.promptUser !== undefined && !session.isSingleCommand;
   if (mustConfirm && !(await session.confirm('There are uncommitted changes. Commit them'))) return true;
-  return commitDraft(session, { force });
+  return commitDraft(session);
 }

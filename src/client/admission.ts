@@ -1,0 +1,77 @@
+/**
+ * The one admission. Each change of the shell, `apply`, the recipes and the API passes `admit`, because `writeChange` accepts only its result.
+ * A procedure writes two things without it: the hold of a service, and its giving back.
+ */
+
+import type { DeletionRequest } from '../core/cib/deletion-request.ts';
+import type { ClientRequest } from '../core/messages/client.ts';
+import type { JudgedPlan } from '../planning/plan.ts';
+import { type Cause, createFinding, type Finding, toRisks, toWarnings } from '../planning/risks/finding.ts';
+import type { RiskKind } from '../planning/risks/risk.ts';
+import { lacksQuorum, type QuorumClient } from './quorum.ts';
+
+/** A change, with all that the two configurations and the planned actions show. */
+export interface Proposal extends JudgedPlan {
+  /** Absent if the configuration stays as it is. */
+  readonly write: ClientRequest | undefined;
+  /** These resources must stop before the write. */
+  readonly stops?: DeletionRequest | undefined;
+}
+
+export interface AdmissionClient extends QuorumClient {
+  /** Returns the findings of the hosts and their agents for this change. */
+  readonly inspect: () => Promise<readonly Finding[]>;
+}
+
+/** The findings that the user has accepted beforehand. */
+export interface Consent {
+  /** From `--force`, `?force` or `--allow harm`: overrides each refusal. */
+  readonly isForced?: boolean;
+  /** The causes whose refusals do not hold for this change, as the silence of a host for a restore. */
+  readonly waives?: (cause: Cause) => boolean;
+  /** The kinds of asked findings that may pass. Default: all, because the caller shows them, or asks. */
+  readonly allowed?: readonly RiskKind[];
+}
+
+declare const ADMITTED: unique symbol;
+
+/** Only `admit` creates one. */
+export type Admitted = Proposal & { readonly isAdmitted: true; readonly [ADMITTED]: true };
+
+export type Admission = (Admitted | (Proposal & { readonly isAdmitted: false })) & {
+  /** The findings that lack the user's consent. */
+  readonly obstacles: readonly Finding[];
+};
+
+const NO_QUORUM = createFinding('no-quorum', {
+  object: 'cluster',
+  message:
+    'this partition has no quorum, so the change can be dropped when the other nodes return; repeat it where "crm status" shows quorum, or add --force to repair a lone node',
+});
+
+/** Changes nothing. The plan of the result shows all findings. */
+export async function admit(
+  client: AdmissionClient,
+  proposal: Proposal,
+  consent: Consent,
+): Promise<Admission> {
+  const isDroppable = proposal.write !== undefined && (await lacksQuorum(client));
+  const added = [...(isDroppable ? [NO_QUORUM] : []), ...(await client.inspect())];
+
+  const findings = [...added, ...proposal.findings];
+  const plan = {
+    ...proposal.plan,
+    risks: [...toRisks(added), ...proposal.plan.risks],
+    warnings: [...toWarnings(added), ...proposal.plan.warnings],
+  };
+
+  const obstacles = findings.filter(finding => !isAccepted(finding, consent));
+  return { ...proposal, plan, findings, obstacles, isAdmitted: obstacles.length === 0 } as Admission;
+}
+
+function isAccepted(finding: Finding, { isForced = false, waives, allowed }: Consent): boolean {
+  if (finding.verdict === 'warned' || waives?.(finding.cause)) return true;
+  // A pipeline that allows a kind of risk for good has not allowed the refusals of that kind.
+  if (finding.verdict === 'refused') return isForced;
+  return allowed?.includes(finding.kind) ?? true;
+}
