@@ -12,7 +12,6 @@ import {
 import { isTrue } from '../../core/model/boolean.ts';
 import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { admitToolWrite } from '../cib/admit.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
 import { runChange, runTool, waitIfRequested } from '../cib/tool.ts';
@@ -22,6 +21,7 @@ import { createAttributeCommand } from './attribute-command.ts';
 import { FAIL_COUNT_USAGE, runFailCount } from './fail-count.ts';
 import { parseLifetime, reportMoveConstraints } from './move-constraints.ts';
 import { requestRetry } from './retry.ts';
+import { SECRET_COMMAND } from './secret.ts';
 import { TRACE_COMMANDS } from './trace.ts';
 
 interface MetaAttribute {
@@ -221,10 +221,6 @@ function createSelectionArgs(resource: string | undefined, node: string | undefi
 }
 
 const LIFETIME_HELP = `LIFETIME is a duration such as 90s, 30m, 2h, 1d, or PT5M (ISO 8601). Without it, the constraint does not expire.`;
-
-const SECRET_ACTIONS = ['set', 'stash', 'unstash', 'delete', 'show', 'check'];
-const SECRET_USAGE =
-  'RSC {set NAME VALUE | stash NAME | unstash NAME | delete NAME | show NAME | check NAME}';
 
 const MAINTENANCE_USAGE = 'RSC [on | off]';
 
@@ -433,37 +429,7 @@ unless --may-empty gives them up. The node of its primary is refused: run a swit
         return words.length === 2 ? ['show', 'set', 'delete'] : listNodes(session);
       },
     },
-    secret: {
-      usage: SECRET_USAGE,
-      summary: 'keep the value of a parameter, such as a password, out of the configuration',
-      hasPlan: false,
-      disturbsProcedures: false,
-      help: `set      make VALUE the secret value
-stash    move the value from the configuration to files that only root can read
-unstash  move the value back to the configuration
-delete   delete the parameter and its value
-show     print the value
-check    compare the value with its digest`,
-      run: async (session, { words: [, id, action = '', name, ...values] }) => {
-        const isComplete =
-          id !== undefined && name !== undefined && values.length === (action === 'set' ? 1 : 0);
-        if (!isComplete || !SECRET_ACTIONS.includes(action))
-          return session.error(`usage: secret ${SECRET_USAGE}`);
-        if (session.shadow !== undefined && action !== 'show' && action !== 'check')
-          return session.error('secrets are files on the nodes, which a shadow CIB cannot hold');
-        const command = action === 'show' ? 'get' : action;
-        const isChange = action !== 'show' && action !== 'check';
-        if (
-          isChange &&
-          !(await admitToolWrite(session, cib =>
-            action === 'delete' ? deleteParameter(cib, id, name) : cib,
-          ))
-        )
-          return false;
-        return runTool(session, 'cibsecret', ['--', command, id, name, ...values]);
-      },
-      complete: (session, words) => (words.length === 1 ? listResources(session) : SECRET_ACTIONS),
-    },
+    secret: SECRET_COMMAND,
     ...TRACE_COMMANDS,
     param: createAttributeCommand({ target: 'resource', set: 'instance_attributes', term: 'parameter' }),
     meta: createAttributeCommand({ target: 'resource', set: 'meta_attributes', term: 'meta attribute' }),
@@ -474,16 +440,6 @@ check    compare the value with its digest`,
     }),
   },
 };
-
-function deleteParameter(cib: XmlElement, id: string, name: string): XmlElement {
-  const resource = listObjects(cib).find(object => object.id === id && isResource(object.kind));
-  if (resource === undefined) return cib;
-  return setAttributeValue(
-    cib,
-    { kind: resource.kind, object: id, set: 'instance_attributes', name },
-    undefined,
-  );
-}
 
 async function locateResources(session: Session, ids: readonly string[]): Promise<boolean> {
   let ok = true;
