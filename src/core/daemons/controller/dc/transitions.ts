@@ -63,6 +63,7 @@ import { recallQueuedOrders } from './queues.ts';
 import { applyPseudoActions } from './remote-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
+import { recordSchedulerCrash } from './scheduler-crash.ts';
 import { writeServiceNotes } from './service-notes.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -345,13 +346,14 @@ function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement)
 export function startTransition(
   turn: Turn,
   effect: number,
-  { graph, healing, services }: ComputedTransition,
+  { graph, healing, services, crash }: ComputedTransition,
 ): void {
   // The graph can be from a DC term that has ended.
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
   const { transition, inFlightIds = [] } = dcState.computing;
   updateDcState(turn, { computing: undefined });
+  recordSchedulerCrash(turn, crash);
 
   // The cluster has changed since the scheduler got its input (invariant 2).
   if (dcState.transitionRequest !== undefined) return;
