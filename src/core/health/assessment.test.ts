@@ -192,7 +192,7 @@ for (const [attributes, warns, delay] of [
     const status = readClusterStatus({ cib: startOnPaper(`${nodes}\n${DATABASE}`, now).cib, now });
 
     assert.equal(
-      createOverview(status).problems.some(problem => problem.warns),
+      createOverview(status).problems.some(problem => problem.warns && problem.kind !== 'fencing-disabled'),
       warns,
     );
     assert.deepEqual(

@@ -2,9 +2,10 @@
 
 import { sectionOf } from '../cib/sections.ts';
 import { classifyId } from '../model/command-ids.ts';
+import { classifyAgent } from '../model/known-agents.ts';
 import { parseRole } from '../model/role.ts';
-import { getActiveNodes } from '../report/status/resource-properties.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import { getActiveNodes, hasPart } from '../report/status/resource-properties.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import { offerStep, offerUpdate } from './corrections.ts';
 import type { Finding } from './problems.ts';
@@ -14,8 +15,13 @@ export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
   const { fencingEnabled, haveFencing } = status.options;
   const details =
     'A node that does not answer cannot be switched off, so its services are not recovered safely.';
-  if (!fencingEnabled)
-    return [{ kind: 'fencing-disabled', severity: 'attention', text: 'Fencing is disabled', details }];
+  if (!fencingEnabled) {
+    const hasData = status.resources.some(top => !top.flags.removed && hasPart(top, holdsData));
+    const noWarning = hasData ? undefined : 'requested';
+    return [
+      { kind: 'fencing-disabled', severity: 'attention', text: 'Fencing is disabled', details, noWarning },
+    ];
+  }
   if (!haveFencing)
     return [{ kind: 'no-fence-device', severity: 'failed', text: 'No fence device is configured', details }];
   return listUnfenceableNodes(status).map(({ node, reason }) => ({
@@ -26,6 +32,12 @@ export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
     details: `${reason} If the node fails, its services are not recovered.`,
   }));
 }
+
+/** Two copies of a service without data do no lasting harm. Two mounts of a disk, or two primaries, do. */
+const holdsData = ({ agent, flags, bundle }: ResourceStatus): boolean =>
+  flags.promotable ||
+  (bundle?.promotedMax ?? 0) > 0 ||
+  (agent !== undefined && classifyAgent(agent) === 'storage');
 
 function describeMove({ resourceById }: ClusterStatus, location: XmlElement, verb: 'ban' | 'prefer'): string {
   const id = attribute(location, 'rsc') ?? '';

@@ -36,9 +36,9 @@ export const SETTING_KINDS = {
   'fencing-disabled': {
     finders: [findFencingSettings],
     severities: ['attention'],
-    meaning: 'Fencing is disabled.',
+    meaning: 'Fencing is disabled. That gives a warning only in a cluster with storage or a primary.',
     page: 'operating/fencing.md#devices',
-    warns: { no: 'requested' },
+    warns: 'yes',
     alerts: { no: 'requested' },
   },
   'no-fence-device': {

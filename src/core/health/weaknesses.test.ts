@@ -16,9 +16,9 @@ function listWarnings(attributes: readonly string[], text = ''): readonly string
     .map((pairs, i) => `node ${i + 1}: n${i + 1} attributes site=a ${pairs}\n`)
     .join('');
   const { cib } = startOnPaper(`${nodes}property stonith-enabled=false\n${text}\n`, now);
-  return selectWarnings(createOverview(readClusterStatus({ cib, now })).problems).map(
-    ({ severity, text }) => `${severity}: ${text}`,
-  );
+  return selectWarnings(createOverview(readClusterStatus({ cib, now })).problems)
+    .filter(({ kind }) => kind !== 'fencing-disabled')
+    .map(({ severity, text }) => `${severity}: ${text}`);
 }
 
 const DATABASE =
