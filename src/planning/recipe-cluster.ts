@@ -1,6 +1,7 @@
 import type { TargetCluster } from '../core/crm-language/recipes/definition.ts';
 import { findGatePlace } from '../core/health/gates.ts';
-import { indexResources, listPrimitiveIds } from '../core/health/ties.ts';
+import { getPrimitiveId, indexResources, listCompanions, listPrimitiveIds } from '../core/health/ties.ts';
+import { getTopResource } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';
 import { readQuorumRules } from '../core/status/voters.ts';
@@ -18,6 +19,19 @@ function listMountPoints(status: ClusterStatus, id: string): readonly string[] |
   return folders.length > 0 || hasOnlyDevices ? folders : undefined;
 }
 
+function canMoveAlone(status: ClusterStatus, id: string): boolean {
+  const listTops = (parts: readonly string[]) =>
+    parts.flatMap(part => indexResources(status).get(getPrimitiveId(part)) ?? []).map(getTopResource);
+  const members = listPrimitiveIds(status, id);
+  const companions = members.flatMap(member => [...listCompanions(status, member)]);
+
+  const hasInstances = listTops(members).some(({ kind }) => kind === 'clone' || kind === 'bundle');
+  const followsPrimary = listTops(companions).some(
+    ({ flags, bundle }) => flags.promotable || (bundle?.promotedMax ?? 0) > 0,
+  );
+  return !hasInstances && !followsPrimary;
+}
+
 /** The facts that a recipe can depend on. */
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
   const voters = status.nodes.filter(({ kind }) => kind === 'cluster');
@@ -27,6 +41,7 @@ export function describeTargetCluster(status: ClusterStatus): TargetCluster {
   return {
     hasOneQuorum,
     listMountPoints: resource => listMountPoints(status, resource),
+    canMoveAlone: resource => canMoveAlone(status, resource),
     findGatePlace: service => findGatePlace(status, service),
   };
 }

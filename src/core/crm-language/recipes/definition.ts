@@ -11,6 +11,8 @@ export interface TargetCluster {
   readonly hasOneQuorum: boolean;
   /** The folders that a resource mounts. Nothing if its agent can provide any folder. */
   readonly listMountPoints: (resource: string) => readonly string[] | undefined;
+  /** Whether a resource is in no clone or bundle, and follows no primary. */
+  readonly canMoveAlone: (resource: string) => boolean;
   readonly findGatePlace: (service: string) => GatePlace | Failure;
 }
 

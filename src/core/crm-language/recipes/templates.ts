@@ -7,6 +7,7 @@ import { check, listInherent } from './conditions.ts';
 import { DATABASE } from './database.ts';
 import { optional, type Recipe, required, type TargetCluster, type Template } from './definition.ts';
 import { GATE } from './gate.ts';
+import { GATEWAY } from './gateway.ts';
 import { NFS_SERVER } from './nfsserver.ts';
 import * as types from './parameter-types.ts';
 import {
@@ -52,27 +53,7 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
     },
     text: formatCarrierWatch({ id: '{id}', resource: '{resource}' }),
   },
-  gateway: {
-    title: 'Watch of a gateway',
-    page: 'operating/recipes.md#follow-the-gateway',
-    isPart: true,
-    category: 'Basic',
-    summary: 'keep a service on the nodes that reach their gateway',
-    conditions: [
-      {
-        text: 'If no address of host_list answers, the service stops on all nodes, so name a second address.',
-        reason: 'A ping cannot tell a dead gateway from a broken network of the node.',
-      },
-    ],
-    parameters: {
-      host_list: required(types.HOSTS, 'Addresses to ping', 'addresses to ping; one that answers is enough'),
-      resource: required(types.ID, 'Service', 'id of the service'),
-    },
-    text: `primitive {id}-ping ocf:pacemaker:ping params host_list={host_list} name={id} dampen=10s attempts=3 timeout=1 meta self-heal=true \\
-  op start timeout=60s op stop timeout=20s op monitor interval=10s timeout=60s
-clone {id} {id}-ping
-location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} number:lt 1`,
-  },
+  gateway: GATEWAY,
   mailto: {
     title: 'Mail after a move',
     page: 'reference/recipes.md#mailto',
