@@ -6,6 +6,7 @@ import { listAgentSettings } from '../observation/agent-settings.ts';
 import { type FactsOf, probeNumber } from '../observation/observe.ts';
 import { selectProbes } from '../observation/probes.ts';
 import { COROSYNC_PROBES, findCorosyncRefusal, findUnloadedValues } from './corosync-file.ts';
+import { findUnlimitedMembers, GROUP_MEMBERS } from './group-members.ts';
 import {
   CHECK_FOLDERS,
   findDoubleQuorum,
@@ -26,6 +27,7 @@ export const NODE_PROBES = {
   usedPercent: probeNumber('set -- $(df --output=pcent /var/lib/pacemaker); echo "$2"'),
   folders: CHECK_FOLDERS,
   domains: CHECK_DOMAINS,
+  groupMembers: GROUP_MEMBERS,
   /** The page and the metrics of an older server lack the problems that a release adds. */
   runsReplacedWeb: probeReplacedProgram('pacemaker-web'),
   brokenLinks: { script: 'corosync-cfgtool -s', read: readBrokenLinks },
@@ -184,6 +186,12 @@ export const NODE_RULES: readonly NodeRule[] = [
     cause: 'folders',
     text: 'a `/run` that is full or not in memory; a CIB in memory or with `nobarrier`',
     find: ({ folders }) => folders,
+  },
+  {
+    level: 'advice',
+    cause: 'group-members',
+    text: 'members of the group `haclient` in a cluster without `haclient-limit` and without ACLs',
+    find: ({ groupMembers }, status) => findUnlimitedMembers(groupMembers, status),
   },
 ];
 

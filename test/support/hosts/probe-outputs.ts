@@ -43,6 +43,7 @@ export const NEW_HOST: ProbeOutputs = {
   deviceStatus: '',
   folders: '',
   domains: '',
+  groupMembers: '',
   runsReplacedProgram: '',
   runsReplacedWeb: '',
   pauses: '',
