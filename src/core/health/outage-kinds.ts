@@ -9,9 +9,10 @@ import { findMissingNodes } from './missing-nodes.ts';
 import { findDroppedChanges, findNodeProblems, findQuorumProblem } from './node-problems.ts';
 import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
 import { findIncompleteInstances, findServiceProblems, findUnwatchedServices } from './service-problems.ts';
-import { findNotChecked, findNotServing, listUnansweredChecks } from './serving.ts';
+import { findNotChecked, findNotServed, findNotServing, listUnansweredChecks } from './serving.ts';
 import { findTicketProblems, listLeaseEnds } from './tickets.ts';
 import { listIdleSubjects } from './unknown-subjects.ts';
+import { findUnreachedAddresses } from './unreached-addresses.ts';
 
 export const OUTAGE_KINDS = {
   'no-quorum': {
@@ -93,6 +94,27 @@ export const OUTAGE_KINDS = {
     page: 'operating/own-application.md#does-it-serve',
     warns: 'yes',
     alerts: { afterSeconds: 0, listUnknown: listUnansweredChecks },
+  },
+  'not-served-yet': {
+    finders: [findNotServed],
+    isLiveOnly: true,
+    isSideEffect: true,
+    severities: ['attention', 'note'],
+    meaning:
+      'A service runs, but its `check-url` has not passed since its start. It is a `note` while another instance serves in the same role. After the timeout of the start, it can become `not-serving`.',
+    page: 'operating/own-application.md#does-it-serve',
+    warns: 'yes',
+    alerts: { no: 'passing' },
+  },
+  unreached: {
+    finders: [findUnreachedAddresses],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'After a switchover or a drill, no other node has reached a port of an address. That ends when `crm cluster health`, a switchover or a drill reaches it, or when the tested node leaves the cluster.',
+    page: 'operating/health.md#an-address-that-no-node-reaches',
+    warns: 'yes',
+    alerts: { afterSeconds: 30, listUnknown: listIdleSubjects },
   },
   'not-checked': {
     finders: [findNotChecked],

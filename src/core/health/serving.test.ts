@@ -11,6 +11,8 @@ import { attribute, withAttributes, withChildren, type XmlElement } from '../xml
 import { createOverview } from './overview.ts';
 import { listHiddenTroubles } from './service-problems.ts';
 import { findNotChecked } from './serving.ts';
+import { listLineProblems } from './warning-line.ts';
+import { describeWellCluster } from './well-cluster.ts';
 
 const CHECK = { 'check-url': 'http://localhost/' };
 const NOTE = { check: 'not-serving', 'check-reason': 'it errs', 'check-since': '1700000000' };
@@ -64,4 +66,25 @@ test('a service that is not checked has the reason', () => {
       findNotChecked(readStatus({ resources, history: ['n1 web start'] }))[0]?.details ?? '',
       reason,
     );
+});
+
+const MONITOR = '<operations><op id="m" name="monitor" interval="10s"/></operations>';
+const listLine = status => listLineProblems(createOverview(status)).others;
+
+test('a service has not served yet from its start until the first good answer', () => {
+  const facts = { resources: formatPrimitive('web', CHECK, MONITOR), history: ['n1 web start'] };
+  for (const note of [{}, { check: 'starting' }]) {
+    const status = readStatus(facts, note);
+    assert.deepEqual(listLine(status), ['web has not served yet on n1']);
+    assert.equal(describeWellCluster(status, createOverview(status)), 'not served yet: web');
+  }
+  assert.deepEqual(listLine(readStatus(facts, { check: 'serves' })), []);
+  assert.deepEqual(listLine(readStatus({ ...facts, options: { 'maintenance-mode': 'true' } })), []);
+});
+
+test('a new instance gives no warning while another one serves', () => {
+  const resources = `<clone id="c">${formatPrimitive('web', CHECK, MONITOR)}</clone>`;
+  const status = readStatus({ resources, history: ['n1 web start', 'n2 web start'] }, { check: 'serves' });
+  const { severity, text } = createOverview(status).problems.find(({ kind }) => kind === 'not-served-yet');
+  assert.deepEqual([severity, text], ['note', 'web has not served yet on n2']);
 });

@@ -17,6 +17,7 @@ import { getServiceId } from '../status/healing-settings.ts';
 import { attribute, walk } from '../xml/element.ts';
 import { type Copy, isWorkingCopy, listCopies, listLeaves } from './copies.ts';
 import type { Finding } from './problems.ts';
+import { listMissingMonitors } from './settings.ts';
 import { listPrimitiveIds } from './ties.ts';
 import { listInterruptedServices } from './unknown-subjects.ts';
 
@@ -58,7 +59,42 @@ export const listNotServing = (status: ClusterStatus): readonly CheckedCopy[] =>
   listCheckedCopies(status).filter(({ note }) => note?.state === 'not-serving');
 
 export const listNotChecked = (status: ClusterStatus): readonly CheckedCopy[] =>
-  listCheckedCopies(status).filter(({ note }) => note === undefined);
+  listCheckedCopies(status).filter(copy => copy.note === undefined && !awaitsFirstMonitor(status, copy));
+
+/** The check begins with the first result of the monitor, which a `start-delay` can postpone. */
+function awaitsFirstMonitor(status: ClusterStatus, copy: CheckedCopy): boolean {
+  const { id, resource, node } = copy;
+  const hasMonitor = !listMissingMonitors(status).some(({ object }) => object === stripInstanceNumber(id));
+  // The daemon of a remote node can be Pacemaker's, which never checks.
+  const willCheck = node.kind === 'cluster' && resource.flags.managed && findObstacle(copy) === undefined;
+  return hasMonitor && willCheck;
+}
+
+/** The copies whose check has neither passed nor failed since their start. */
+export const listNotServed = (status: ClusterStatus): readonly CheckedCopy[] =>
+  listCheckedCopies(status).filter(copy =>
+    copy.note === undefined ? awaitsFirstMonitor(status, copy) : copy.note.state === 'starting',
+  );
+
+export const describeNotServed = ({ id, node }: CheckedCopy): string =>
+  `${id} has not served yet on ${node.name}`;
+
+/** The clients of a clone have another instance meanwhile. A replica does not stand in for a primary. */
+const hasServingTwin = (status: ClusterStatus, { id, resource }: CheckedCopy): boolean =>
+  listCheckedCopies(status).some(
+    other => other.id === id && other.resource.role === resource.role && other.note?.state === 'serves',
+  );
+
+export const findNotServed = (status: ClusterStatus): readonly Finding[] =>
+  listNotServed(status).map(copy => ({
+    kind: 'not-served-yet',
+    severity: hasServingTwin(status, copy) ? 'note' : 'attention',
+    subject: copy.id,
+    resources: [copy.id],
+    nodes: [copy.node.name],
+    text: describeNotServed(copy),
+    details: 'It runs, but its check-url has had no good answer since its start.',
+  }));
 
 export const describeNotServing = ({ id, node, note }: CheckedCopy): string =>
   formatNotServing({ resource: id, node: node.name }, note);
@@ -102,14 +138,21 @@ export function listUnansweredChecks(status: ClusterStatus): readonly string[] {
   ];
 }
 
-function explainMissingCheck({ resource, node, calls }: CheckedCopy): string {
+/** The setting that prevents a check, even beside a monitor. */
+function findObstacle({ resource, node }: CheckedCopy): string | undefined {
   const mistake = findCheckMistake('check-url', resource.meta.get('check-url') ?? '');
   if (mistake !== undefined) return `Its ${mistake}.`;
   if (![...walk(resource.xml)].some(pair => attribute(pair, 'name') === 'check-url'))
     return 'check-url counts only on the primitive itself.';
   if (resource.flags.maintenance || node.maintenance) return 'In maintenance, no monitor and no check runs.';
-  if (calls.length === 0) return 'The check runs only beside a recurring monitor.';
-  if (node.kind === 'cluster') return 'The check begins after the first result of the monitor.';
+  return undefined;
+}
+
+function explainMissingCheck(copy: CheckedCopy): string {
+  const obstacle = findObstacle(copy);
+  if (obstacle !== undefined) return obstacle;
+  if (copy.calls.length === 0) return 'The check runs only beside a recurring monitor.';
+  if (copy.node.kind === 'cluster') return 'The check begins after the first result of the monitor.';
   return "The check needs a result of the monitor, and a pacemaker-remoted that is up to date and not Pacemaker's.";
 }
 

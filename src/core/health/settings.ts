@@ -41,7 +41,7 @@ export const listServices = memoize((status: ClusterStatus): readonly (readonly 
 export const listConstraints = ({ cib }: ClusterStatus, name: string): readonly XmlElement[] =>
   childrenNamed(sectionOf(cib, 'constraints') ?? cib, name);
 
-export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
+export const listMissingMonitors = memoize((status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, service]) => {
     if (needsNoMonitor(service)) return [];
     const monitors = service.operations.filter(({ name, interval }) => name === 'monitor' && interval > 0);
@@ -60,7 +60,8 @@ export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
     const scope = missing.length < needed.length ? ` for the role ${missing[0]}` : '';
     const cause = distinct.length < monitors.length ? ' that runs: two have the same interval' : '';
     return missing.length === 0 ? [] : { object, message: `${object} has no monitor${scope}${cause}` };
-  });
+  }),
+);
 
 export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
   ...listUnsafeOptions(status),

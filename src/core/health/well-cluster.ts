@@ -3,6 +3,7 @@ import { getDisplayId, hasPart } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import type { Overview } from './overview.ts';
 import type { ResourceRow } from './rows.ts';
+import { listNotServed } from './serving.ts';
 import { listMissingMonitors } from './settings.ts';
 import { findAwaitedTicket } from './tickets.ts';
 
@@ -43,7 +44,9 @@ export function describeWellCluster(status: ClusterStatus, { resources }: Overvi
     hasPart(top, ({ flags }) => flags.blocked) ? top.id : [],
   );
   const blocked = formatList(blockedIds);
+  const notServed = formatList([...new Set(listNotServed(status).map(({ id }) => id))]);
   const exceptions = [
+    notServed && `not served yet: ${notServed}`,
     blocked && `partly blocked: ${blocked}`,
     changing && `planned work or probes on ${changing}`,
     unwatched && `not monitored: ${unwatched}`,

@@ -1,3 +1,4 @@
+import { repeatFailedTests } from '../../client/reachable-ports.ts';
 import { instant } from '../../core/base/time.ts';
 import { readSchedulerCrash } from '../../core/cib/scheduler-crash.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
@@ -16,6 +17,7 @@ import {
   listDownServices,
   qualifyOutageBegin,
 } from '../../core/health/summary.ts';
+import { listUnreachedAddresses } from '../../core/health/unreached-addresses.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { readStalledNode } from '../../core/messages/stalled-node.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
@@ -29,6 +31,7 @@ import { queryStatus } from '../../node-check/check-node.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
+import { withClient } from '../cib/client.ts';
 import { verifyDraft } from '../cib/commit.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { getCorosyncPath } from '../hosts/cluster-hosts.ts';
@@ -55,8 +58,9 @@ export async function checkHealth(session: Session): Promise<boolean> {
 
   const { areHostsHealthy, corosync, pauses } = await examineHosts(session, status);
   if (status === undefined) return false;
+  const hasRetested = await retestAddresses(session, status);
   // The forecasts use the new results of the nodes.
-  const checked = (corosync && (await queryStatus(session))) ?? status;
+  const checked = (corosync || hasRetested ? await queryStatus(session) : undefined) ?? status;
   const isStatusHealthy = checkStatus(session, checked, fencing);
   const measuredIds = await reportTiming(session, checked, { corosync, pauses });
   for (const line of describeUnwatchedAddresses(status)) session.writeLine(line);
@@ -66,6 +70,15 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const ok = areHostsHealthy && isStatusHealthy && isValid;
   if (ok) session.writeLine('no errors found');
   return ok;
+}
+
+/** Returns whether an address has needed a test. */
+async function retestAddresses(session: Session, status: ClusterStatus): Promise<boolean> {
+  if (listUnreachedAddresses(status).length === 0) return false;
+  return withClient(session, async client => {
+    await repeatFailedTests(client, status);
+    return true;
+  });
 }
 
 async function queryStalledNode(session: Session): Promise<string | undefined> {

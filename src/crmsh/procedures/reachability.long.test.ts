@@ -1,16 +1,18 @@
 /** A switchover and a drill let other nodes connect to the address. The test states the sockets and the firewalls of the hosts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { formatPassedDrill } from '../../core/events/drills.ts';
+import { createOverview } from '../../core/health/overview.ts';
 import { encodeTaskAnswer } from '../../core/messages/node-tasks.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { formatXml } from '../../core/xml/format.ts';
 
 type PortsByNode = Record<string, readonly number[]>;
 
 /** `shop` and its address run on b. By default, it listens on the ports 80 and 443, and no firewall closes one. */
-function createSite(count = 2) {
-  const site = new ProcedureSite(count);
+function addShop(site: Pick<ProcedureSite, 'cluster' | 'crm'>) {
   const { cluster } = site;
   cluster.configure(`primitive shop-ip ocf:heartbeat:IPaddr2 params ip=192.0.2.80 op monitor interval=10s
 primitive shop-unit ocf:pacemaker:Dummy op monitor interval=10s
@@ -38,6 +40,8 @@ group shop shop-ip shop-unit; location shop-home shop 50: b`);
   return Object.assign(site, { network });
 }
 
+const createSite = (count = 2) => addShop(new ProcedureSite(count));
+
 const WAY_BACK = /"crm resource switchover shop b" moves it back/;
 
 test('a switchover behind a closed firewall fails, leaves the service there, and prints a way back that works', async () => {
@@ -52,6 +56,62 @@ test('a switchover behind a closed firewall fails, leaves the service there, and
   assert.doesNotMatch(site.readConfiguration(), /cli-switchover/);
 
   assert.equal((await site.crm('resource switchover shop b')).status, 0);
+});
+
+const WARNING = /No other node has reached port 443 of shop-ip on a/;
+
+function listWarnings({ cluster }: ProcedureSite): string {
+  const cib = cluster.request(cluster.node('a'), { kind: 'cib', operation: 'query' }).output;
+  const problems = createOverview(readClusterStatus({ cib, now: 0 })).problems;
+  return problems.flatMap(({ kind, warns, text }) => (kind === 'unreached' && warns ? text : [])).join();
+}
+
+async function failSwitchover(site = createSite()) {
+  site.network.closed.a = [443];
+  assert.equal((await site.crm('resource switchover shop a')).status, 2);
+  assert.match(listWarnings(site), WARNING);
+  return site;
+}
+
+test('after a failed test, the health warns until it reaches the port', async context => {
+  const site = await failSwitchover(addShop(createProcedureBench(context, '')));
+  assert.match((await site.crm('cluster health')).errors, WARNING);
+
+  // Neither a program without ports nor a node without an answer proves anything.
+  site.network.closed.a = [];
+  site.network.listening.a = [];
+  await site.crm('cluster health');
+  site.network.listening = {};
+  site.network.silent = ['b', 'c'];
+  await site.crm('cluster health');
+  assert.match(listWarnings(site), WARNING);
+
+  site.network.silent = [];
+  assert.doesNotMatch((await site.crm('cluster health')).errors, WARNING);
+  assert.equal(listWarnings(site), '');
+});
+
+test('the way back ends the warning, and a move behind a further firewall renews it', async () => {
+  const site = await failSwitchover(createSite(3));
+  site.network.closed = { a: [80, 443], c: [80, 443] };
+
+  const { status, errors } = await site.crm('resource switchover shop c');
+  assert.equal(status, 2);
+  assert.doesNotMatch(errors, /unlike on|moves it back/);
+  assert.equal(listWarnings(site), 'No other node has reached port 443 of shop-ip on c');
+
+  assert.equal((await site.crm('resource switchover shop b')).status, 0);
+  assert.equal(listWarnings(site), '');
+});
+
+test('a move without a test keeps the warning, and an accepted firewall gives none', async () => {
+  const site = await failSwitchover();
+  site.cluster.configure('location away shop -inf: a');
+  await site.crm('--wait resource cleanup shop');
+  assert.match(listWarnings(site), /on a, and none has tested it on b/);
+
+  await site.crm('resource meta shop-ip set accept-unreached only-clients');
+  assert.equal(listWarnings(site), '');
 });
 
 test('a program that listens only after 20 s is tested then', async () => {

@@ -4,8 +4,8 @@
  */
 
 import { formatSeconds } from '../../core/base/duration-text.ts';
-import { formatList } from '../../core/base/text.ts';
 import { listCompanions, listPrimitiveIds } from '../../core/health/ties.ts';
+import { formatPorts } from '../../core/health/unreached-addresses.ts';
 import { getIpParameter, isServiceAddress } from '../../core/model/known-agents.ts';
 import { getDisplayId, getTopResource } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
@@ -33,6 +33,8 @@ export interface ServiceAddress {
 /** Before the move, another node has reached these ports of the address. */
 export interface ReachablePorts extends ServiceAddress {
   readonly ports: readonly number[];
+  /** Some of them have only been reached before an earlier move, whose test has failed. */
+  readonly wasClosed?: boolean;
 }
 
 /** An address of a clone has no single node that could be compared. */
@@ -92,14 +94,13 @@ export interface Arrival {
   readonly reached: readonly number[] | undefined;
 }
 
-const listClosedPorts = ({ listening = [], reached }: Arrival): readonly number[] =>
+type PortTest = Pick<Arrival, 'listening' | 'reached'>;
+
+export const listClosedPorts = ({ listening = [], reached }: PortTest): readonly number[] =>
   reached === undefined ? [] : listening.filter(port => !reached.includes(port));
 
-const isTested = ({ listening = [], reached }: Arrival): boolean =>
+export const isTested = ({ listening = [], reached }: PortTest): boolean =>
   listening.length > 0 && reached !== undefined;
-
-const formatPorts = (ports: readonly number[]): string =>
-  `${ports.length === 1 ? 'port' : 'ports'} ${formatList(ports.map(String))}`;
 
 /** Only a port that was reachable, and on which the service listens again, can fail the move. A program may choose other ports at each start. */
 export function judgeArrivals(arrivals: readonly Arrival[], past: Past<unknown>): Decision<never> {
@@ -118,14 +119,15 @@ export function judgeArrivals(arrivals: readonly Arrival[], past: Past<unknown>)
 
   // The administrator decides: the clients may have another way to the host than the nodes have.
   const waysBack = closed
-    .filter(({ before }) => !before.isHeld)
+    .filter(({ before }) => !before.isHeld && !before.wasClosed)
     .map(({ before }) => `"crm resource switchover ${before.service} ${before.node}" moves it back`);
   return stop(...closed.map(describeClosed), ...warnings, ...new Set(waysBack));
 }
 
 function describeClosed(arrival: Arrival): string {
   const { before, node } = arrival;
-  const finding = `no other node has reached ${formatPorts(listClosedPorts(arrival))} of ${before.ip} on ${node} within ${formatSeconds(REACH_PATIENCE_MS)}, unlike on ${before.node}`;
+  const contrast = before.wasClosed ? '' : `, unlike on ${before.node}`;
+  const finding = `no other node has reached ${formatPorts(listClosedPorts(arrival))} of ${before.ip} on ${node} within ${formatSeconds(REACH_PATIENCE_MS)}${contrast}`;
   return `${finding}; look at the firewall of ${node}, and at the addresses on which the program listens there`;
 }
 

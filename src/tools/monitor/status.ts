@@ -5,7 +5,7 @@ import { readSchedulerCrash } from '../../core/cib/scheduler-crash.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import type { Finding } from '../../core/health/problems.ts';
 import { listHiddenTroubles } from '../../core/health/service-problems.ts';
-import { findNotChecked } from '../../core/health/serving.ts';
+import { describeNotServed, findNotChecked, listNotServed } from '../../core/health/serving.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
 import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
@@ -137,7 +137,11 @@ function crashOutline({ status }: StatusOptions): readonly Outline[] {
 
 /** The section has only the services that the list of resources shows as started or starting. */
 function troubleOutline({ status, view }: StatusOptions): readonly Outline[] {
-  const lines = listHiddenTroubles(status).flatMap(({ id, text }) =>
+  const notServed = listNotServed(status).map(copy => ({
+    id: copy.service,
+    text: `${describeNotServed(copy)}.`,
+  }));
+  const lines = [...listHiddenTroubles(status), ...notServed].flatMap(({ id, text }) =>
     isRequested(status, id, view) ? text : [],
   );
   return lines.length === 0 ? [] : [section('Not Serving', lines)];

@@ -3,12 +3,13 @@
 import { parseBoolean } from '../boolean.ts';
 import type { OptionDefinition } from './definition.ts';
 
-/** By the kind of the finding. Each is about a future failure: an outage cannot be accepted. */
+/** By the kind of the finding. Each is about a future or an unproven failure: an outage cannot be accepted. */
 const ACCEPTABLE_KINDS = {
   'no-monitor': 'has no monitor',
   'no-failover': 'would stay down after the loss of a node',
   'replica-not-ready': 'has a replica that is not ready to take over',
   'service-check': 'has a finding in the check of a node',
+  unreached: 'is an address that the other nodes have not reached after a move',
   'unsafe-setting': 'has an unsafe setting',
 } as const;
 
