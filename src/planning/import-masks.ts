@@ -1,6 +1,7 @@
 /** The masks in a file that is imported. An export has no passwords, so each one is either that of the cluster, or must be entered. */
 
 import { restoreHiddenValues } from '../core/crm-language/format/hidden-values.ts';
+import { addLauncherPairs, mergeLauncherPairs } from '../core/crm-language/format/launcher-pairs.ts';
 import { HIDDEN_VALUE, isMasked } from '../core/model/secrets.ts';
 import { attribute, walk, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { toCrmSyntax } from './change.ts';
@@ -33,9 +34,10 @@ function readFile(file: string): string {
 function listMaskedStatements({ file, text }: ImportedText) {
   const stored = splitStatements(text);
   return [...splitStatements(readFile(file))].flatMap(([object, statement]) => {
-    const parsed = statement.includes(HIDDEN_VALUE) ? parseStatement(statement) : undefined;
-    if (parsed === undefined) return [];
+    const written = statement.includes(HIDDEN_VALUE) ? parseStatement(statement) : undefined;
+    if (written === undefined) return [];
 
+    const parsed = addLauncherPairs(written);
     const { unrestored } = restoreHiddenValues(parsed, parseStatement(stored.get(object) ?? ''));
     const parts = [...walk(parsed)].filter(part => isMasked(getValue(part)));
     const masks = parts.map((part): Mask => {
@@ -60,7 +62,10 @@ export function fillMasks(imported: ImportedText, values: readonly string[]): st
       const filled = missing.includes(part) ? withAttribute(part, 'value', remaining.shift()) : part;
       return withChildren(filled, part.children.map(fill));
     };
-    return { id: object, after: formatStatement(fill(parsed), { isXml: isXmlStatement(statement) }) };
+    return {
+      id: object,
+      after: formatStatement(mergeLauncherPairs(fill(parsed)), { isXml: isXmlStatement(statement) }),
+    };
   });
   return applyDifferences(readFile(imported.file), changes);
 }

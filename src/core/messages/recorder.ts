@@ -2,7 +2,7 @@
 
 import { BOOLEAN, COUNT, list, pair, record, type TypeOf, variants } from '../base/shape.ts';
 import { CLUSTER_EVENT, type ClusterEvent, formatEventLines, parseEventLines } from '../events/event.ts';
-import { hideInText } from '../model/secrets.ts';
+import { hideForDisplay } from '../model/secrets.ts';
 import { attribute, element, type XmlElement } from '../xml/element.ts';
 
 export const RECORDER_MESSAGE = variants('kind', {
@@ -24,10 +24,10 @@ export function hideInEvent(event: ClusterEvent): ClusterEvent {
   if (event.kind !== 'configuration') return event;
   const differences = event.differences.map(({ id, before, after }) => ({
     id,
-    before: hideInText(before),
-    after: hideInText(after),
+    before: hideForDisplay(before),
+    after: hideForDisplay(after),
   }));
-  return { ...event, differences, summaries: event.summaries.map(summary => hideInText(summary)) };
+  return { ...event, differences, summaries: event.summaries.map(summary => hideForDisplay(summary)) };
 }
 
 /** Reads the events for a client. */

@@ -1,4 +1,5 @@
-/** The one definition of a secret, and the one masker for the text of other programs: `createMasker`. */
+/** The one definition of a secret, and the one masker for the text of other programs: `createMasker`. Displays also hide `command-lines.ts`. */
+import { hideCommandLines, isCommandLine, listCommandLineSecrets } from './command-lines.ts';
 import { toValuePattern } from './value-spellings.ts';
 
 export const HIDDEN_VALUE = '******';
@@ -112,6 +113,10 @@ export function hideInText(text: string, mark = HIDDEN_VALUE): string {
   return hideRecipientsInText(replaceEmbedded(named, hide), mark);
 }
 
+/** Also hides the command lines. The result must not be stored in the place of the text. */
+export const hideForDisplay = (text: string, mark = HIDDEN_VALUE): string =>
+  hideInText(hideCommandLines(text, mark), mark);
+
 type ParameterEntries = Iterable<readonly [name: string, value: string | undefined]>;
 
 export const listSecretValues = (parameters: ParameterEntries, isSecretName = isSecret): readonly string[] =>
@@ -119,6 +124,7 @@ export const listSecretValues = (parameters: ParameterEntries, isSecretName = is
     .flatMap(([name, value = '']) => [
       ...(isSecretName(name) ? [value] : []),
       ...(name === 'CRM_alert_recipient' ? listRecipientSecrets(value) : []),
+      ...(isCommandLine(name) ? listCommandLineSecrets(value) : []),
       ...listSecrets(value),
     ])
     .filter(value => value.trim() !== '');
@@ -217,6 +223,7 @@ export function createMasker(options: MaskerOptions = {}): Masker {
 
   return text => {
     let hidden = text.replace(knownValue, (_, prefix?: string) => prefix ?? mark);
+    hidden = hideCommandLines(hidden, mark);
     // Few lines have a name, and this test is fast.
     if (anyName.test(hidden)) hidden = hideNamed(hidden);
     return hasUnknownSecrets ? hidePossible(hidden) : hidden;
@@ -233,7 +240,9 @@ export const listSecrets = (value: string): readonly string[] =>
 
 /** A name and its value can also be separate words, as in `resource param db set api_key X`. */
 export const hasSecret = (line: string): boolean =>
-  hideInText(line) !== line || line.split(/[\s=."']/).some(isSecret);
+  hideForDisplay(line) !== line ||
+  line.split(/[\s=."']/).some(isSecret) ||
+  isCommandLine(/\sset\s+(\S+)\s/.exec(line)?.[1] ?? '');
 
 /** The exit reason of an action for which the node lacks a value of `cibsecret`. */
 export const formatMissingSecret = (parameter: string, cause: string): string =>

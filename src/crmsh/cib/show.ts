@@ -170,6 +170,7 @@ export function formatSelection(
   const hiddenParameters = [...selection.hiddenParameters, ...(hidesSecrets ? SECRET_PARAMETERS : [])];
   const cib = hideValues(draft.cib, {
     isSecret: name => hiddenParameters.some(pattern => pattern.test(name)),
+    hidesCommandLines: hidesSecrets,
   });
   // Hiding values creates new objects.
   const getKey = ({ kind, id }: CrmObject) => `${kind} ${id}`;

@@ -64,12 +64,13 @@ export class FlightRecorder {
   async record(action: RecordedAction, owner: ProcessOwner, output?: Output): Promise<FlightRecord> {
     const seconds = (performance.now() - action.startedAt) / 1000;
     const tree = readProcessTree(owner);
-    const commands = await this.#readCommandLines(tree, action.hideSecrets);
-    const abbreviate = ({ pid, name }: TreeProcess) => abbreviateCommand(name, commands.get(pid) ?? []);
+    const commands = await this.#readCommandLines(tree);
+    const abbreviate = ({ pid, name }: TreeProcess) =>
+      abbreviateCommand(name, (commands.get(pid) ?? []).map(action.hideSecrets));
     const surroundings = [...describeHost(), this.#describeDurations(action)];
     const file = this.#save(action, [
       `${formatSubject(action)} timed out after ${seconds.toFixed(1)} s`,
-      ...formatTree(tree, ({ pid, name }) => commands.get(pid)?.join(' ') || name),
+      ...formatTree(tree, ({ pid, name }) => action.hideSecrets(commands.get(pid)?.join(' ') ?? '') || name),
       ...surroundings,
       ...formatOutput('standard output', action.hideSecrets(output?.stdout ?? '')),
       ...formatOutput('standard error', action.hideSecrets(output?.stderr ?? '')),
@@ -84,13 +85,13 @@ export class FlightRecorder {
     };
   }
 
-  async #readCommandLines(tree: readonly TreeProcess[], hideSecrets: SecretFilter): Promise<CommandLines> {
+  async #readCommandLines(tree: readonly TreeProcess[]): Promise<CommandLines> {
     const commands = new Map<number, readonly string[]>();
     const blockedLast = tree.toSorted(
       (left, right) => Number(left.state === 'D') - Number(right.state === 'D'),
     );
     const reading = this.#reads.add(async () => {
-      for (const { pid } of blockedLast) commands.set(pid, (await readCommandLine(pid)).map(hideSecrets));
+      for (const { pid } of blockedLast) commands.set(pid, await readCommandLine(pid));
     });
     await waitAtMost(reading, MAX_WAIT_MS);
     return commands;

@@ -2,12 +2,12 @@
 
 import { diffArrays } from 'diff';
 import type { ReactNode } from 'react';
-import { hideInText } from '../../core/model/secrets.ts';
+import { hideForDisplay } from '../../core/model/secrets.ts';
 import type { Difference } from '../../planning/statements.ts';
 
 /** Hides a password that the user has just entered. The view Text of the draft has it. */
 const toLines = (text: string): string[] =>
-  text === '' ? [] : hideInText(text, '••••••').trimEnd().split('\n');
+  text === '' ? [] : hideForDisplay(text, '••••••').trimEnd().split('\n');
 const comparator = (left: string, right: string): boolean =>
   left.replace(/ \\$/, '') === right.replace(/ \\$/, '');
 

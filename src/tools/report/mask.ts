@@ -7,13 +7,18 @@ import { pipeline } from 'node:stream/promises';
 import { MAX_INPUT_BYTES } from '../../core/base/encoding.ts';
 import { lookUp } from '../../core/base/table.ts';
 import {
+  isCommandLine,
+  listCommandAttributes,
+  listCommandLineSecrets,
+} from '../../core/model/command-lines.ts';
+import {
   createMasker,
   HIDDEN_VALUE,
   hideRecipient,
   listRecipientSecrets,
   type Masker,
 } from '../../core/model/secrets.ts';
-import { attribute, walk } from '../../core/xml/element.ts';
+import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { escapeXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { unpackInBackground } from '../../system/input-file.ts';
@@ -62,11 +67,18 @@ async function readStoredSecrets(folder: string): Promise<readonly StoredSecret[
   return secrets;
 }
 
-/** A log from before an upgrade can have the URL of a recipient in any line of its agent. */
-async function readRecipientSecrets(cibFile: string): Promise<readonly string[]> {
+function listOwnSecrets(part: XmlElement): readonly string[] {
+  const read = (name: string): string => attribute(part, name) ?? '';
+  if (part.name === 'recipient') return listRecipientSecrets(read('value'));
+
+  const names = isCommandLine(read('name')) ? ['value'] : listCommandAttributes(part.name);
+  return names.map(read).flatMap(listCommandLineSecrets);
+}
+
+/** A log from before an upgrade can have the URL of a recipient, or a command line, in any line of its agent. */
+async function readConfiguredSecrets(cibFile: string): Promise<readonly string[]> {
   const cib = parseXml(await readFile(cibFile, 'utf8').catch(() => ''));
-  const recipients = cib.ok ? [...walk(cib.root)].filter(({ name }) => name === 'recipient') : [];
-  return recipients.flatMap(recipient => listRecipientSecrets(attribute(recipient, 'value') ?? ''));
+  return cib.ok ? [...walk(cib.root)].flatMap(listOwnSecrets) : [];
 }
 
 /** `Jan 03 08:20:44 node1 nginx[812]: ` in the journal. */
@@ -85,7 +97,7 @@ interface Maskers {
 async function createMaskers(source: string, { maskedNames = [], isHistory }: MaskOptions): Promise<Maskers> {
   const common = { names: maskedNames, mark: MARK };
   const stored = await readStoredSecrets(join(source, STORED_SECRETS));
-  const keys = await readRecipientSecrets(join(source, 'cib.xml'));
+  const keys = await readConfiguredSecrets(join(source, 'cib.xml'));
   const values = [...keys, ...(isHistory ? [] : stored.flatMap(({ lines }) => lines))];
   const unitValues = await readUnitSecrets(join(source, 'cib.xml'));
   const plain = createMasker(common);
@@ -112,8 +124,10 @@ const NAME_ATTRIBUTES = ['id', 'name', 'op-secure-params', 'op-force-restart'];
 function maskXml(xml: string, { data }: Maskers): string {
   return xml.replace(/<!--.*?-->|<(?:[^>"]|"[^"]*")*>|[^<]+/gs, part => {
     if (!/^<\w/.test(part)) return data(part);
+    const commandAttributes = listCommandAttributes(/\w+/.exec(part)?.[0] ?? '');
     return part.replace(/ ([\w:.-]+)="([^"]+)"/g, (whole, name: string, escaped: string) => {
       if (NAME_ATTRIBUTES.includes(name)) return whole;
+      if (commandAttributes.includes(name)) return ` ${name}="${MARK}"`;
       const owner = name === 'value' ? (/ name="([^"]*)"/.exec(part)?.[1] ?? name) : name;
       const value = escaped.replace(/&(#?\w+);/g, (entity, key: string) => lookUp(ENTITIES, key) ?? entity);
       const isRecipient = name === 'value' && part.startsWith('<recipient ');

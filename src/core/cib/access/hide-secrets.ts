@@ -5,8 +5,9 @@
 
 import { memoize } from '../../base/memoize.ts';
 import type { Instant } from '../../base/time.ts';
+import { hasNodeAttributes } from '../../model/command-lines.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
-import { HIDDEN_VALUE, hideEmbedded, hideInText, hideRecipient, hideValue } from '../../model/secrets.ts';
+import { HIDDEN_VALUE, hideEmbedded, hideForDisplay, hideRecipient, hideValue } from '../../model/secrets.ts';
 import { isSameList } from '../../xml/edit.ts';
 import {
   attribute,
@@ -22,6 +23,7 @@ import {
 } from '../../xml/element.ts';
 import { addHiddenKeys } from '../alert-failures.ts';
 import type { RuleContext } from '../rules/context.ts';
+import { hideOwnCommandLines } from './hide-command-lines.ts';
 import { type CibUser, ROLE_USER_PREFIX } from './permissions.ts';
 import { canWriteSection } from './write-access.ts';
 
@@ -66,21 +68,28 @@ function hideAttribute(owner: XmlElement, name: string, value: string): string {
   return hideValue(attribute(owner, 'name') ?? '', value);
 }
 
-/** Any attribute can have a password, such as the `options` of a container. */
+/** Any attribute can have a password, such as a description. Leaves the children as they are. */
+function hidePasswords(part: XmlElement): XmlElement {
+  if (part.name === COMMENT) {
+    const text = hideForDisplay(part.text ?? '');
+    return text === (part.text ?? '') ? part : { ...part, text };
+  }
+
+  let hidden = part;
+  for (const [name, value] of attributePairs(part)) {
+    const shown = hideAttribute(part, name, value);
+    if (shown !== value) hidden = withAttribute(hidden, name, shown);
+  }
+  return hidden;
+}
+
+const hideInNode = (branch: XmlElement): XmlElement => mapChildren(hidePasswords(branch), hideInNode);
+
 const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
   // A changed XPath would permit other things.
   if (branch.name === 'acls') return branch;
-  if (branch.name === COMMENT) {
-    const text = hideInText(branch.text ?? '');
-    return text === (branch.text ?? '') ? branch : { ...branch, text };
-  }
-
-  let hidden = branch;
-  for (const [name, value] of attributePairs(branch)) {
-    const shown = hideAttribute(branch, name, value);
-    if (shown !== value) hidden = withAttribute(hidden, name, shown);
-  }
-  return mapChildren(hidden, hideInBranch);
+  if (hasNodeAttributes(branch.name)) return hideInNode(branch);
+  return mapChildren(hideOwnCommandLines(hidePasswords(branch)), hideInBranch);
 });
 
 const hasSecrets = (branch: XmlElement): boolean => hideInBranch(branch) !== branch;

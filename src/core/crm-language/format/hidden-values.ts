@@ -1,5 +1,7 @@
 /** Hides secret values in the printed configuration and restores them when the text is loaded. */
 
+import { hideOwnCommandLines } from '../../cib/access/hide-command-lines.ts';
+import { hasNodeAttributes, hideCommandLines, isCommandLine } from '../../model/command-lines.ts';
 import {
   HIDDEN_VALUE,
   hideEmbedded,
@@ -19,6 +21,7 @@ import {
   withAttribute,
   type XmlElement,
 } from '../../xml/element.ts';
+import { addLauncherPairs, mergeLauncherPairs } from './launcher-pairs.ts';
 
 const hasValue = ({ name }: XmlElement): boolean => name === 'nvpair' || name === 'recipient';
 
@@ -27,10 +30,11 @@ export interface Secrecy {
   readonly isSecret: (name: string) => boolean;
   /** Also hides passwords inside other values. */
   readonly hidesEmbedded?: boolean;
+  readonly hidesCommandLines?: boolean;
 }
 
 /** The secrecy for each text that leaves a server. */
-export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true };
+export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true, hidesCommandLines: true };
 
 /** Returns the same element if it has no secret. */
 export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
@@ -42,15 +46,23 @@ export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
   let hidden = value;
   if (value !== undefined && name !== undefined && secrecy.isSecret(name)) hidden = HIDDEN_VALUE;
   else if (value !== undefined && secrecy.hidesEmbedded) hidden = hideParts(value);
-  return mapChildren(hidden === value ? element : withAttribute(element, 'value', hidden), child =>
-    hideValues(child, secrecy),
-  );
+
+  const plain = hidden === value ? element : withAttribute(element, 'value', hidden);
+  const shown = secrecy.hidesCommandLines ? hideOwnCommandLines(plain) : plain;
+  const inner = hasNodeAttributes(element.name) ? { ...secrecy, hidesCommandLines: false } : secrecy;
+  return mapChildren(shown, child => hideValues(child, inner));
 }
 
-/** The record of `crm apply` is a comment, and names the recipients. */
+/** The begin of the comment in which `crm apply` records the recipe lines of a file. */
+const RECIPE_RECORD = 'recipes of crm apply';
+
+/** The records of `crm apply` are comments, and have recipients and command lines. The comment of a person could be stored with a mask. */
 function hideInComment(comment: XmlElement): XmlElement {
-  const text = comment.text && hideRecipientsInText(comment.text);
-  return text === undefined || text === comment.text ? comment : { ...comment, text };
+  const { text: stored = '' } = comment;
+  const text = hideRecipientsInText(
+    stored.startsWith(RECIPE_RECORD) ? hideCommandLines(stored, HIDDEN_VALUE) : stored,
+  );
+  return text === stored ? comment : { ...comment, text };
 }
 
 function mapChildren(element: XmlElement, map: (child: XmlElement) => XmlElement): XmlElement {
@@ -94,9 +106,10 @@ export interface UnrestoredValue {
 
 /** Replaces hidden values by those of the same elements in `old`. */
 export function restoreHiddenValues(
-  element: XmlElement,
-  old: XmlElement | undefined,
+  written: XmlElement,
+  stored: XmlElement | undefined,
 ): { readonly element: XmlElement; readonly unrestored: readonly UnrestoredValue[] } {
+  const [element, old] = [addLauncherPairs(written), stored && addLauncherPairs(stored)];
   const unrestored: UnrestoredValue[] = [];
   const restore = (part: XmlElement): XmlElement => {
     const value = hasValue(part) ? attribute(part, 'value') : undefined;
@@ -114,7 +127,7 @@ export function restoreHiddenValues(
       unrestored.push({ element: part, name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
     return mapChildren(withAttribute(part, 'value', restored ?? value), restore);
   };
-  return { element: restore(element), unrestored };
+  return { element: mergeLauncherPairs(restore(element)), unrestored };
 }
 
 const getValue = (element: XmlElement): string => attribute(element, 'value') ?? '';
@@ -182,19 +195,23 @@ function insertSecrets(value: string, oldValue: string): string | undefined {
   });
 }
 
-function readSecrets({ element }: PlacedValue): readonly string[] {
+function readSecrets({ element }: PlacedValue, owner: XmlElement): readonly string[] {
   const value = getValue(element);
   if (element.name === 'recipient') return hideRecipient(value) === value ? [] : [value];
-  return isSecret(attribute(element, 'name') ?? '') ? [value] : listSecrets(value);
+
+  const name = attribute(element, 'name') ?? '';
+  const isWholeSecret = isSecret(name) || (isCommandLine(name) && !hasNodeAttributes(owner.name));
+  return isWholeSecret ? [value] : listSecrets(value);
 }
 
 /** For each name in an element that has secrets, one text with all of them. */
 export function indexSecrets(parent: XmlElement): ReadonlyMap<string, string> {
+  const read = (value: PlacedValue) => readSecrets(value, parent);
   const byName = Map.groupBy(
-    listValues(parent).filter(value => readSecrets(value).length > 0),
+    listValues(addLauncherPairs(parent)).filter(value => read(value).length > 0),
     ({ element }) => attribute(element, 'name') ?? element.name,
   );
-  return new Map([...byName].map(([name, values]) => [name, JSON.stringify(values.map(readSecrets))]));
+  return new Map([...byName].map(([name, values]) => [name, JSON.stringify(values.map(read))]));
 }
 
 /** The names of the secrets that both versions of an element have, with different values. */
