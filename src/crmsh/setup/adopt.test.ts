@@ -69,6 +69,22 @@ test('after the way back, adopt names the options that Pacemaker ignores', async
   assert.match(takeErrors(), /Pacemaker ignores these options.*: verify-stop$/m);
 });
 
+test('the way back is refused before its first step while a resource has an agent that Pacemaker lacks', async () => {
+  const carrier =
+    '<clone id="watch"><primitive id="cable" class="ocf" provider="pacemaker" type="carrier"/></clone>';
+  const { adopt, cluster, takeErrors } = createBench({
+    edit: output => output.replace('Remv pacemaker ', 'Remv pacemaker-ts '),
+  });
+  cluster.cib.resources.set('watch', carrier);
+  const before = takeFingerprint(cluster);
+  assert.ok(!(await adopt('-y', 'pacemaker')));
+  assert.match(takeErrors(), /nothing was changed.*Pacemaker lacks the agent carrier of cable/s);
+  assert.equal(takeFingerprint(cluster), before);
+
+  cluster.cib.resources.clear();
+  assert.ok(await adopt('-y', 'pacemaker'), takeErrors());
+});
+
 test('maintenance does not end if the cluster would then touch a service', async () => {
   const move = '<rsc_action action="move" resource="web" source="node2" dest="node1"/>';
   const { adopt, hasSequence, takeErrors } = createBench({ actions: move });

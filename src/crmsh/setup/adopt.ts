@@ -18,10 +18,10 @@ import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '.
 import { printOutcome } from '../hosts/outcome.ts';
 import type { Session } from '../session/session.ts';
 import { prepareRestart, runRestart } from './maintenance-restart.ts';
-import { preparePackages, simulateInstallation } from './packages.ts';
+import { type Installation, preparePackages, simulateInstallation } from './packages.ts';
 import { editCib, indentLines, readXml, SETTLE } from './restart-tasks.ts';
 import { ensureAccess } from './ssh-access.ts';
-import { checkCluster, checkHosts, checkScheduler } from './takeover-checks.ts';
+import { checkCluster, checkHosts, checkOwnAgents, checkScheduler } from './takeover-checks.ts';
 
 const TITLES: Readonly<Partial<Record<Action['kind'], string>>> = {
   'begin-maintenance': 'Set maintenance-mode=true, so that the cluster manager leaves all services alone',
@@ -77,7 +77,7 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   else if (!trial.hasChanges && !isUnfinished(begin.first)) {
     session.writeLine('All nodes have these packages already; nothing was changed.');
     return true;
-  } else if (!(await checkTakeover(session, nodes, hosts))) return false;
+  } else if (!(await checkTakeover(session, nodes, hosts, trial))) return false;
   const restart: Restart = {
     ...begin,
     command: 'crm cluster adopt',
@@ -105,6 +105,7 @@ async function checkTakeover(
   session: Session,
   nodes: readonly CorosyncNode[],
   hosts: readonly ClusterHost[],
+  { goesBack }: Installation,
 ): Promise<boolean> {
   if (!printOutcome(session, await editCib(session, SETTLE))) return false;
   const cib = await readXml(session, 'read-cib');
@@ -114,6 +115,7 @@ async function checkTakeover(
   const problems = [
     ...(await checkHosts(session, nodes, hosts)),
     ...checkCluster(cib, report, hosts),
+    ...(goesBack ? checkOwnAgents(cib) : []),
     ...(await checkScheduler(session, cib)),
   ];
   return problems.length === 0 || session.error(`nothing was changed, because:${indentLines(problems)}`);

@@ -43,18 +43,25 @@ export async function preparePackages(
 /** Any other package that would be removed depends on one of these, and so is a part of the cluster: sbd, booth, agents, a shell. */
 const CLUSTER_MANAGER = /^pacemaker(?:-ts)?(?:-cli|-cli-utils|-remote)?$/;
 
+export interface Installation {
+  readonly hasChanges: boolean;
+  /** It removes the package of this project. */
+  readonly goesBack: boolean;
+}
+
 /** Simulates the installation, and downloads the packages that it needs. Prints the changes. */
 export async function simulateInstallation(
   session: Session,
   hosts: readonly ClusterHost[],
   packages: readonly string[],
-): Promise<{ readonly hasChanges: boolean } | Failure> {
+): Promise<Installation | Failure> {
   const results = await runOnEach(session, hosts, { kind: 'simulate-packages', packages });
   const failure = findHostFailure(hosts, results, 'install the packages');
   if (failure !== undefined) return failure;
   const trials = results.map(({ output }) => readChanges(output));
   const hasChanges = trials.some(changes => changes?.installed.length !== 0 || changes.removed.length > 0);
-  return reportTrials(session, hosts, trials) ?? { hasChanges };
+  const goesBack = trials.some(changes => changes?.removed.includes('pacemaker-ts'));
+  return reportTrials(session, hosts, trials) ?? { hasChanges, goesBack };
 }
 
 function reportTrials(

@@ -8,7 +8,7 @@ import { parseDocument } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { describeAgentSettings } from '../../observation/agent-settings.ts';
@@ -94,6 +94,21 @@ export function checkCluster(
     ),
     ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
   ];
+}
+
+/** The agents of the provider `pacemaker` that only this project has. */
+const OWN_AGENTS = ['carrier', 'gate', 'PostgreSQL'];
+
+/** For the way back. Pacemaker could not even probe such a resource, so the cluster would stay in maintenance mode. */
+export function checkOwnAgents(cib: XmlElement): readonly string[] {
+  const { resourceById } = readClusterStatus({ cib, ...hostTime() });
+  const problems = [...resourceById.values()]
+    .filter(({ agent }) => agent?.provider === 'pacemaker' && OWN_AGENTS.includes(agent.type))
+    .map(
+      ({ agent, xml }) =>
+        `Pacemaker lacks the agent ${agent?.type} of ${idOf(xml)}; stop that resource, and delete it with "crm configure delete"`,
+    );
+  return [...new Set(problems)];
 }
 
 /** The clones that are anonymous in the running Pacemaker 2, and would become unique. */
