@@ -20,6 +20,7 @@ test('an option in SBD_OPTS overrides its variable', () => {
     disks: ['/dev/a', '/dev/b'],
   });
   assert.deepEqual(readSbdSettings({ ...variables, SBD_OPTS: '-n node-1 -vP130 -d /dev/c' }), {
+    nodeName: 'node-1',
     watchdogTimeout: 30_000,
     watchesPacemaker: true,
     isSynchronized: true,

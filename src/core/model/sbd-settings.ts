@@ -11,6 +11,8 @@ export interface SbdSettings {
   /** `sbd` and `pacemakerd` start and stop in step. */
   readonly isSynchronized: boolean;
   readonly disks: readonly string[];
+  /** The node whose health `sbd` judges. Default: the name of the host. */
+  readonly nodeName?: string;
 }
 
 const DEFAULT_WATCHDOG_TIMEOUT = seconds(5);
@@ -25,12 +27,14 @@ export function readSbdSettings(variables: Readonly<Record<string, string | unde
   const switches = listValues('P').length;
   const watchesPacemaker = switches > 0 ? switches % 2 === 1 : isTrue(read('SBD_PACEMAKER') ?? 'yes');
   const disks = listValues('d').length > 0 ? listValues('d') : (read('SBD_DEVICE') ?? '').split(';');
+  const nodeName = listValues('n').at(-1);
   return {
     watchdogTimeout:
       parseInterval(listValues('1').at(-1) ?? read('SBD_WATCHDOG_TIMEOUT') ?? '') ?? DEFAULT_WATCHDOG_TIMEOUT,
     watchesPacemaker,
     isSynchronized: watchesPacemaker && isTrue(read('SBD_SYNC_RESOURCE_STARTUP') ?? 'yes'),
     disks: disks.map(disk => disk.trim()).filter(disk => disk !== ''),
+    ...(nodeName !== undefined && { nodeName }),
   };
 }
 

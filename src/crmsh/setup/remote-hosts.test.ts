@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SBD_FILE } from '../../../test/support/hosts/fake-operations.ts';
 import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
 import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import { createCib } from '../../playground/example.ts';
@@ -36,6 +37,20 @@ test('add-remote does not take a node of a stopped cluster', async () => {
   assert.match(takeErrors(), /node4 is a node of a cluster with resources/);
   assert.deepEqual(cluster.log, []);
 });
+
+for (const [name, before, after] of [
+  ['store', 'SBD_OPTS=-v\n', 'SBD_OPTS="-v -n store"\n'],
+  ['store', 'SBD_OPTS="-n store"\n', 'SBD_OPTS="-n store"\n'],
+  ['node4', 'SBD_OPTS="-n old"\n', 'SBD_OPTS="-n old -n node4"\n'],
+  ['node4', '# nothing\n', '# nothing\n'],
+])
+  test(`sbd with ${before.trim()} watches the remote node ${name} before its daemon starts`, async () => {
+    const { session, cluster, host } = createRemoteShell('start-remote');
+    host.enabled.add('sbd_remote');
+    cluster.files.set(`node4:${SBD_FILE}`, before);
+    await addRemoteHost(session, { ...ADDITION, name });
+    assert.equal(cluster.readFile('node4', SBD_FILE), after);
+  });
 
 for (const failing of ['write-remote-key', 'pack-folder', 'start-remote', 'await-port'])
   test(`add-remote creates no connection, whose failure would fence the host, if ${failing} fails`, async () => {

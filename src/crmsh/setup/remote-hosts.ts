@@ -28,6 +28,7 @@ import type { Session } from '../session/session.ts';
 import { isConfigured } from './candidates.ts';
 import { CERTIFICATE, readKey, shareKey, writeKey } from './remote-key.ts';
 import { connectRemoteNode, removeRemoteNode } from './remote-run.ts';
+import { writeNodeName } from './sbd/tasks.ts';
 import { copySecrets } from './secrets.ts';
 import { ensureAccess, recordUsers } from './ssh-access.ts';
 
@@ -55,7 +56,7 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
     return false;
   const inspected = session.accept(await inspectHost(session, cib, options));
   if (inspected === undefined) return false;
-  const { isActive } = inspected;
+  const { isActive, usesSbd, hostName } = inspected;
   const node = { ...inspected.node, port: inspected.node.port ?? (await findDefaultPort(session, members)) };
   const host = { name: node.name, host: options.host };
   const key = session.accept(await shareKey(session, members));
@@ -63,6 +64,7 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   if (!printOutcome(session, await copySecrets(session, { from: LOCAL_HOST, to: host }))) return false;
   // Like the key, the account may be missing on a member that is off.
   printOutcome(session, await recordUsers(session, members, [options.host]));
+  if (usesSbd && !printOutcome(session, await writeNodeName(session, host, hostName))) return false;
   const started = await runOperation(session, host, {
     kind: 'start-remote',
     port: node.port ?? DEFAULT_PORT,
@@ -122,8 +124,13 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
       !enabledUnits.includes('sbd_remote') &&
       `the cluster fences by watchdog, so ${host} needs sbd: configure it there, and run "systemctl enable sbd_remote"`,
   ].find(text => text !== false);
-  if (problem === undefined) return { node, isActive: activeUnits.includes(REMOTE_UNIT) };
-  return failWith(problem);
+  if (problem !== undefined) return failWith(problem);
+  return {
+    node,
+    hostName: facts.name,
+    isActive: activeUnits.includes(REMOTE_UNIT),
+    usesSbd: enabledUnits.includes('sbd_remote'),
+  };
 }
 
 async function installKey(

@@ -1,6 +1,7 @@
 /** Checks and changes the devices and the settings of `sbd`. */
 
 import { isExpectedFailure } from '../../../core/base/failure.ts';
+import { isSameNodeName } from '../../../core/model/names.ts';
 import { getWatchdog, setVariables } from '../../../observation/settings-file.ts';
 import { OK } from '../../../planning/procedures/decision.ts';
 import type { DiskTimeouts, SbdSetup, Task } from '../../../planning/procedures/setup/actions.ts';
@@ -151,6 +152,18 @@ export async function copySbdSettings(session: Session, { from, to }: Way): Prom
     async () => writeStartTimeout(session, [node], await readDelaySeconds(session, member)),
     () => skipStartDelay(session, [node]),
     () => enableSbd(session, [node]),
+  );
+}
+
+/** Under another name than its node's, `sbd` never finds the node healthy, and so never resets the host. */
+export async function writeNodeName(session: Session, host: ClusterHost, hostName: string): Promise<Outcome> {
+  const states = await inspectSbdHosts(session, [host]);
+  if (isExpectedFailure(states)) return failAction(...(states.parts ?? [states.message]));
+
+  // The last -n counts.
+  const misnamed = states.filter(({ settings }) => !isSameNodeName(settings.nodeName ?? hostName, host.name));
+  return writeSettings(session, misnamed, ({ text, variables }) =>
+    setVariables(text, { SBD_OPTS: `${variables.SBD_OPTS ?? ''} -n ${host.name}`.trim() }),
   );
 }
 
