@@ -16,8 +16,8 @@ import {
 const WITNESS = 'node4';
 const ADDRESS = '10.77.0.190';
 
-const FAST = { consensus: 600, timeout: 3000, syncTimeout: 5000, watchdog: 10, wait: 20 };
-const DEFAULT = { consensus: 3600, timeout: 10_000, syncTimeout: 30_000, watchdog: 35, wait: 70 };
+const FAST = { consensus: 600, timeout: 3000, syncTimeout: 5000, watchdog: 10, wait: 25 };
+const DEFAULT = { consensus: 3600, timeout: 10_000, syncTimeout: 30_000, watchdog: 35, wait: 75 };
 
 /** Those of the running daemons. */
 async function readTimes(hosts: Hosts, host: string) {
@@ -69,7 +69,7 @@ testOnHosts(
       async () => {
         await assertTimes(DEFAULT);
         await assertNoWarning(servers);
-        assert.ok(readPrediction(await run(checkHealth)) >= 82);
+        assert.ok(readPrediction(await run(checkHealth)) >= 87);
       },
     );
 
@@ -79,7 +79,7 @@ testOnHosts(
       await assertNoWarning(servers);
 
       const seconds = readPrediction(await run(checkHealth));
-      assert.ok(seconds >= 24 && seconds < 35, `${seconds} s`);
+      assert.ok(seconds >= 29 && seconds < 40, `${seconds} s`);
       assert.match(await run(makeFast), /has the fast times already/);
     });
 
@@ -88,6 +88,19 @@ testOnHosts(
       assert.match(await run('crm_mon -s || true'), /^CLUSTER WARN.*nsafe setting.*can run for 19 s/);
       await run('crm_attribute -n stonith-watchdog-timeout -v 20s');
     });
+
+    await context.test(
+      'a wait without the margin is no alert, and is extended without a restart',
+      async () => {
+        await assertNoWarning(servers);
+        const [, remedy] = /late watchdog; "(.*?)"/.exec(await run(checkHealth));
+        const pid = await run('pidof corosync');
+
+        await run(remedy);
+        await assertTimes(FAST);
+        assert.equal(await run('pidof corosync'), pid);
+      },
+    );
 
     await context.test('the default times return', async () => {
       await run(makeDefault);

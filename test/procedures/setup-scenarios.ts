@@ -159,23 +159,23 @@ export const SCENARIOS: readonly Scenario[] = [
   { line: 'corosync link remove 1', isReached: cluster => noneHas(cluster, 'ring1') },
   { line: 'cluster init sbd -y -s /dev/a', prepare: useTicket, isReached: hasSbd(/DEVICE=\/dev\/a/) },
   {
-    line: '--force sbd configure watchdog-timeout=50',
+    line: '--yes sbd configure watchdog-timeout=50',
     options: WATCHDOG,
     prepare: useTicket,
     isReached: hasSbd(/TIMEOUT=50/),
   },
   {
-    line: '--force sbd configure delay-start=90',
+    line: '--yes sbd configure delay-start=90',
     options: WATCHDOG,
     isReached: hasSbd(/START=90/),
   },
   {
-    line: '--force sbd device remove /dev/b',
+    line: '--yes sbd device remove /dev/b',
     options: DISKS,
     isReached: hasSbd(/DEVICE=\/dev\/a\n.*TIMEOUT=10/s),
   },
   {
-    line: '--force sbd purge',
+    line: '--yes sbd purge',
     options: WATCHDOG,
     isReached: ({ hosts, cib }) =>
       hosts.every(({ active }) => !active.has('sbd')) && !cib.properties.has('stonith-watchdog-timeout'),

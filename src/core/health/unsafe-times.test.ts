@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listBrokenConditions } from './unsafe-times.ts';
+import { findNarrowMargin, listBrokenConditions } from './unsafe-times.ts';
 
 const PAIR = { nodeCount: 2, tokenMs: 3000, consensusMs: 3600 };
 const THREE = { nodeCount: 3, tokenMs: 3650, consensusMs: 4380, quorumDeviceMs: 0, deviceTimeoutMs: 0 };
@@ -50,4 +50,10 @@ test('sync_timeout must outlast the time in which the server drops a node', () =
 test('from three nodes on, the consensus must outlast the token timeout', () => {
   assert.match(judge({ ...THREE, consensusMs: 3650 }), /^totem.consensus \(3.65 s\)/);
   assert.equal(judge({ ...THREE, consensusMs: 3651 }), '');
+});
+
+test('a wait that ends less than 5 s after the reset gets advice, and one that ends earlier is a broken condition', () => {
+  assert.match(findNarrowMargin(FAST, 20_000), /run for 19 s.*"crm sbd configure watchdog-timeout=10"/);
+  assert.match(findNarrowMargin(DEFAULT, TWICE), /run for 69 s/);
+  for (const waitMs of [0, 19_000, 24_000]) assert.equal(findNarrowMargin(FAST, waitMs), undefined);
 });

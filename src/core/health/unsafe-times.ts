@@ -36,6 +36,9 @@ const SBD_TOLERANCE_MS = 4000;
 export const getResetTime = (watchdogMs: number, syncTimeoutMs: number): number =>
   syncTimeoutMs + SBD_TOLERANCE_MS + watchdogMs;
 
+/** A real watchdog can fire late, and so can the timers of a loaded host. */
+export const WATCHDOG_MARGIN_MS = 5000;
+
 /** `watchdogOption`: as `readWatchdogOption` returns it. 0 means that no node relies on the watchdog of another. */
 export const getWatchdogWait = (watchdogOption: number, watchdogMs: number): number =>
   watchdogOption < 0 ? 2 * watchdogMs : watchdogOption;
@@ -72,6 +75,22 @@ export function checkWatchdog(
   const causes = quorumDeviceMs > 0 ? `${watchdog} and ${syncTimeout}` : watchdog;
   const message = `with ${causes}, a lost node can run for ${formatSeconds(resetMs)}, but counts as fenced after ${formatSeconds(waitMs)}: its services can run twice`;
   return { object: 'fencing-watchdog-timeout', message };
+}
+
+/**
+ * A wait that keeps condition 1, but lacks the margin. It is no problem of the status: it is safe while each timer is exact, and an
+ * upgrade must not turn a healthy cluster into one with an alert.
+ */
+export function findNarrowMargin(
+  { watchdogMs, quorumDeviceMs }: Readonly<Record<'watchdogMs' | 'quorumDeviceMs', number>>,
+  watchdogOption: number,
+): string | undefined {
+  const waitMs = getWatchdogWait(watchdogOption, watchdogMs);
+  const resetMs = getResetTime(watchdogMs, quorumDeviceMs);
+  if (waitMs <= resetMs || waitMs >= resetMs + WATCHDOG_MARGIN_MS) return undefined;
+
+  const remedy = `"crm sbd configure watchdog-timeout=${watchdogMs / 1000}" extends that wait without a restart`;
+  return `a lost node can run for ${formatSeconds(resetMs)}, and counts as fenced after ${formatSeconds(waitMs)}, which leaves no time for a late watchdog; ${remedy}`;
 }
 
 /** Condition 3. */

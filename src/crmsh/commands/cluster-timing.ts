@@ -11,12 +11,14 @@ import type { ClusterEvent } from '../../core/events/event.ts';
 import { listUnsafeTimes } from '../../core/health/checked-times.ts';
 import { type Pause, recommendTimeouts, recommendToken } from '../../core/health/recommendations.ts';
 import { checkTiming, findWatchdogWait, type HostTimes } from '../../core/health/timing.ts';
+import { findNarrowMargin } from '../../core/health/unsafe-times.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { isAnyOptionOn, readExecutorOptions } from '../../core/model/executor-options.ts';
 import { type FailoverInput, predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
 import { formatBound } from '../../core/rehearsal/forecast.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
+import { readWatchdogOption } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import type { Session } from '../session/session.ts';
@@ -36,6 +38,7 @@ export async function reportTiming(
   // The problems of the status have these already.
   const unsafe = listUnsafeTimes(status).map(({ message }) => message);
   for (const warning of checkTiming(status, times)) if (!unsafe.includes(warning)) session.warn(warning);
+  warnOfNarrowMargin(session, status, times);
   for (const warning of corosync === undefined ? [] : findSlowLinks(corosync)) session.warn(warning);
   const reply = await session.request({ kind: 'events', operation: 'query' });
   const events = reply.ok ? decodeEvents(reply.output) : [];
@@ -49,6 +52,15 @@ export async function reportTiming(
   printSection(session, 'Restart after a failure of the service', describeRestarts(status, durations));
   if (reply.ok) printSection(session, 'Last proven by "crm cluster drill"', describeDrills(events));
   return [...timeouts.keys()];
+}
+
+function warnOfNarrowMargin(session: Session, status: ClusterStatus, { corosync, sbd }: HostTimes): void {
+  const reliesOnWatchdog =
+    status.options.fencingEnabled && sbd !== undefined && sbd.messageWaitMs === undefined;
+  if (corosync === undefined || !reliesOnWatchdog) return;
+
+  const warning = findNarrowMargin({ ...corosync, ...sbd }, readWatchdogOption(status));
+  if (warning !== undefined) session.warn(warning);
 }
 
 function printSection(session: Session, title: string, lines: readonly string[]): void {

@@ -19,7 +19,7 @@ async function changeWatchdog(intervene: (command: string, cluster: ModelCluster
   cluster.cib.properties.set(TIMEOUT, '30s');
   const wrap = next => command => intervene(formatCall(command), cluster) || next(command);
   const { crm } = createModelShell(cluster, { wrap });
-  const { status, errors } = await crm('--force sbd configure watchdog-timeout=20');
+  const { status, errors } = await crm('--yes sbd configure watchdog-timeout=20');
   assert.notEqual(status, 0);
   return { cluster, errors, settings: cluster.files.get(`node1:${SBD_FILE}`) };
 }

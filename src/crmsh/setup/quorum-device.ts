@@ -14,12 +14,14 @@ import {
 } from '../../core/corosync/quorum-device.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { applyTiming, copyDeviceTimes, type Timing } from '../../core/corosync/timing.ts';
+import { readWatchdogOption } from '../../core/scheduler/fence-coverage.ts';
 import {
   decideDevice,
   decideDeviceRemoval,
   giveDeviceBack,
   listClients,
 } from '../../planning/procedures/setup/device-steps.ts';
+import { isActive } from '../../planning/procedures/setup/facts.ts';
 import { type Change, listVoteWarnings } from '../../planning/procedures/setup/reconfigure.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
@@ -30,6 +32,7 @@ import { reportFailures } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
 import { runSetup, type Setup, surveyHosts } from './run-setup.ts';
+import { extendWatchdogWait } from './sbd/changes.ts';
 import { refuseMisfit } from './sbd/device-fit.ts';
 import { ensureAccess } from './ssh-access.ts';
 
@@ -71,8 +74,13 @@ export async function addQuorumDevice(
     decide: now => decideDevice(now, addition),
     giveBack: now => giveDeviceBack(now, addition),
   });
-  if (isDone) session.writeLine(`${host} is the quorum device. "corosync-quorumtool" shows the votes.`);
-  return isDone;
+  if (!isDone) return false;
+  session.writeLine(`${host} is the quorum device. "corosync-quorumtool" shows the votes.`);
+
+  // A lost node now keeps its quorum while it waits for the vote, so its watchdog fires later.
+  const reliesOnWatchdogs = first.status !== undefined && readWatchdogOption(first.status) !== 0;
+  const runsSbd = first.hosts.some(state => state.host === undefined && isActive(state, 'sbd'));
+  return !(reliesOnWatchdogs && runsSbd) || extendWatchdogWait(session);
 }
 
 /** A cluster that has a device keeps its times: they change only together with those of the watchdogs. */

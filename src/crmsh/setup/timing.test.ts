@@ -11,9 +11,9 @@ import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 const INIT = 'cluster init -y -N node2 --qnetd-hostname witness -S';
 const WAIT = 'stonith-watchdog-timeout';
 
-const FAST = { consensus: '600', timeout: '3000', syncTimeout: '5000', watchdog: '10', wait: '20s' };
+const FAST = { consensus: '600', timeout: '3000', syncTimeout: '5000', watchdog: '10', wait: '25s' };
 const NONE = { consensus: undefined, timeout: undefined, syncTimeout: undefined };
-const DEFAULT = { ...NONE, watchdog: '35', wait: '70s' };
+const DEFAULT = { ...NONE, watchdog: '35', wait: '75s' };
 
 const readVariables = (cluster, name) => parseEnvironmentFile(cluster.readFile(name, SBD_FILE) ?? '');
 
@@ -111,7 +111,7 @@ test('init qdevice refuses times that the present watchdog does not allow', asyn
   cluster.cib.properties.set('have-watchdog', 'true');
   await refuse(cluster, line, /\(15 s\) is not longer .* \(30 s\).*"crm sbd configure watchdog-timeout=35"/);
 
-  await succeed(cluster, '--force sbd configure watchdog-timeout=34');
+  await succeed(cluster, '--yes sbd configure watchdog-timeout=34');
   await refuse(cluster, line, /can run for 68 s, but counts as fenced after 68 s/);
 
   await succeed(cluster, `${line} --fast`);
@@ -132,11 +132,38 @@ test('another server of the quorum device gets the times of the old one', async 
 
 test('sbd configure keeps the wait longer than the time for which a lost node runs', async () => {
   const pair = await create(`${INIT} --fast`);
-  await refuse(pair, '--force sbd configure watchdog-timeout=9', /at least 10 s/);
+  await refuse(pair, '--yes sbd configure watchdog-timeout=9', /at least 10 s/);
 
   const three = await create('cluster init -y -N node2,node3 -S');
-  await succeed(three, '--force sbd configure watchdog-timeout=3');
-  assert.equal(three.cib.properties.get(WAIT), '8s');
+  await succeed(three, '--yes sbd configure watchdog-timeout=3');
+  assert.equal(three.cib.properties.get(WAIT), '13s');
+});
+
+for (const line of ['sbd configure watchdog-timeout=10', 'cluster timing fast'])
+  test(`"${line}" gives a wait of twice the watchdog timeout its margin, without a restart`, async () => {
+    const cluster = await create(`${INIT} --fast`);
+    cluster.cib.properties.set(WAIT, '20s');
+    for (const name of ['node1', 'node2'])
+      cluster.files.set(
+        `${name}:${SBD_FILE}`,
+        cluster.readFile(name, SBD_FILE).replace('START=29', 'START=24'),
+      );
+    const { starts } = cluster.host('node2');
+
+    await succeed(cluster, line);
+    assert.deepEqual(readTimes(cluster), FAST);
+    assert.equal(readVariables(cluster, 'node2').SBD_DELAY_START, '29');
+    assert.equal(cluster.host('node2').starts, starts);
+  });
+
+test('a new quorum device extends the wait for the watchdogs', async () => {
+  const cluster = await create('cluster init -y -N node2,node3,node4 -S');
+  cluster.cib.properties.set('have-watchdog', 'true');
+  await succeed(cluster, '--yes sbd configure watchdog-timeout=35');
+  assert.equal(cluster.cib.properties.get(WAIT), '70s');
+
+  await succeed(cluster, 'cluster init qdevice --qnetd-hostname witness');
+  assert.equal(cluster.cib.properties.get(WAIT), '75s');
 });
 
 test('the third node joins without the short consensus, and the second with it', async () => {
@@ -211,9 +238,9 @@ test('timing changes the header of a disk, and an automatic delay after the boot
   const cluster = await create(INIT);
   await succeed(cluster, 'sbd configure delay-start=auto');
   await succeed(cluster, 'cluster timing -y fast');
-  assert.equal(readVariables(cluster, 'node2').SBD_DELAY_START, '24');
+  assert.equal(readVariables(cluster, 'node2').SBD_DELAY_START, '29');
   await succeed(cluster, 'cluster timing -y default');
-  assert.equal(readVariables(cluster, 'node2').SBD_DELAY_START, '77');
+  assert.equal(readVariables(cluster, 'node2').SBD_DELAY_START, '82');
 });
 
 test('timing refuses bad words, different files, a fencing that is off, and the remains of another command', async () => {
@@ -296,7 +323,7 @@ test('another server of the quorum device keeps the heuristics', async () => {
 
 test('init delays the start after a boot with a disk or with short times, unless there is a delay', async () => {
   const readDelay = cluster => readVariables(cluster, 'node2').SBD_DELAY_START;
-  assert.equal(readDelay(await create(`${INIT} --fast`)), '24');
+  assert.equal(readDelay(await create(`${INIT} --fast`)), '29');
   assert.equal(readDelay(await create('cluster init -y -N node2 -s /dev/a')), '67');
 
   const cluster = await create(INIT);

@@ -15,15 +15,22 @@ import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
 import { hasLoadedTimes, TIME_PROBES } from '../../node-check/times.ts';
 import { observeHosts } from '../../observation/observe.ts';
 import type { SbdSetup } from '../../planning/procedures/setup/actions.ts';
+import type { CibEdit } from '../../planning/procedures/setup/operations.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
-import { configureSetup, isSetUp, readPresentSetup, resolveDelay } from './sbd/changes.ts';
+import {
+  configureSetup,
+  extendWatchdogWait,
+  isSetUp,
+  readPresentSetup,
+  resolveDelay,
+} from './sbd/changes.ts';
 import { isUnfinished, readClusterTimes, readSbdCluster, type SbdCluster } from './sbd/cluster.ts';
 import { inspectSbdHosts } from './sbd/hosts.ts';
 import { restartCluster } from './sbd/restart.ts';
-import { findProblem, getDefaultTimeouts, getFullDelay, listCibEdits } from './sbd/setup.ts';
+import { findProblem, getDefaultTimeouts, getPresentFullDelay, listCibEdits } from './sbd/setup.ts';
 
 const COMMAND = 'crm cluster timing';
 
@@ -78,7 +85,7 @@ export async function changeTiming(
 
   if (corosync.isInEffect && (sbd?.isInEffect ?? true) && !isUnfinished(cluster)) {
     session.info(`the cluster has the ${timing} times already`);
-    return true;
+    return sbd === undefined || extendWatchdogWait(session);
   }
 
   const { hosts } = cluster;
@@ -89,7 +96,7 @@ export async function changeTiming(
     timing,
     warnings: [],
     task: sbd && { kind: 'write-sbd', hosts, setup: sbd.setup, usedDisks: sbd.setup.disks },
-    edits: sbd === undefined ? [] : listCibEdits(cluster, sbd.setup),
+    edits: sbd?.edits ?? [],
   });
   if (isDone)
     session.writeLine(`The cluster has the ${timing} times. "crm cluster health" predicts its failovers.`);
@@ -129,13 +136,19 @@ async function planCorosync(
   return { document, isInEffect, misfit };
 }
 
+interface SbdPlan {
+  readonly setup: SbdSetup;
+  readonly edits: readonly CibEdit[];
+  readonly isInEffect: boolean;
+}
+
 /** `document`: the new corosync.conf. */
 async function planSbd(
   session: Session,
   cluster: SbdCluster,
   document: Section,
   timing: Timing,
-): Promise<{ readonly setup: SbdSetup; readonly isInEffect: boolean } | Failure> {
+): Promise<SbdPlan | Failure> {
   const present = await readPresentSetup(session, cluster);
   if (isExpectedFailure(present)) return present;
 
@@ -153,7 +166,7 @@ async function planSbd(
   const request = configureSetup(present, [`watchdog-timeout=${watchdog}`]);
   if (isExpectedFailure(request)) return request;
 
-  const hasAutomaticDelay = present.startDelay === getFullDelay(cluster, present);
+  const hasAutomaticDelay = present.startDelay === getPresentFullDelay(cluster, present);
   const setup = resolveDelay(
     changed,
     present,
@@ -165,5 +178,8 @@ async function planSbd(
   const hasSameWatchdogs =
     present.disks.length > 0 ||
     cluster.hosts.every(({ settings }) => settings.watchdogTimeout === watchdog * 1000);
-  return { setup, isInEffect: hasSameWatchdogs && isDeepStrictEqual(setup, present) };
+
+  // The delay follows the wait for the watchdogs, and neither needs a restart.
+  const isSame = isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present);
+  return { setup, edits: listCibEdits(changed, setup), isInEffect: hasSameWatchdogs && isSame };
 }

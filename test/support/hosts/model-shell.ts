@@ -36,10 +36,11 @@ export function createModelShell(
   const bench = createTestSession(command => run({ host: on, ...command }), {
     clock: { sleep, elapsedMs: () => elapsed, hostTime },
   });
-  /** Like `crm LINE`, which can begin with `--force`. */
+  /** Like `crm LINE`, which can begin with `--force` or `--yes`. */
   const crm = async (line: string): Promise<CommandResult> => {
     bench.session.options.force = line.startsWith('--force ');
-    const ok = await new Shell(bench.session).executeWords(line.replace(/^--force /, '').split(' '));
+    bench.session.options.yes = line.startsWith('--yes ');
+    const ok = await new Shell(bench.session).executeWords(line.replace(/^--(?:force|yes) /, '').split(' '));
     return {
       status: ok ? 0 : bench.session.failureStatus,
       output: bench.takeOutput(),

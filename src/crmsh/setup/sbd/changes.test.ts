@@ -95,8 +95,8 @@ test('a longer watchdog timeout replaces the old timeout of the cluster, under i
   assert.deepEqual(listChanges(), [
     'fencing-watchdog-timeout --delete',
     ...RESTART,
-    'fencing-watchdog-timeout 100s',
     'stonith-timeout 130s',
+    'fencing-watchdog-timeout 100s',
     'stonith-enabled true',
   ]);
 });
@@ -283,6 +283,7 @@ test('a start delay that outlasts a fencing grows with the timeouts, and another
   ]) {
     const { crm, hosts, readVariables } = createBench({
       settings: `SBD_WATCHDOG_TIMEOUT=5\nSBD_DELAY_START=${before}\n`,
+      options: { 'stonith-watchdog-timeout': '10s' },
     });
     assert.ok(await crm('sbd configure watchdog-timeout=50'));
     assert.equal(readVariables().SBD_DELAY_START, after);

@@ -12,11 +12,12 @@ import { setProperty } from '../../../planning/procedures/setup/operations.ts';
 import { REPEAT } from '../../../planning/procedures/setup/steps.ts';
 import { withRunContext } from '../../cib/client.ts';
 import { performOperation } from '../../hosts/operations.ts';
-import { printOutcome } from '../../hosts/outcome.ts';
+import { performInTurn, printOutcome } from '../../hosts/outcome.ts';
 import { DISK_TIMEOUTS } from '../../hosts/scripts/sbd.ts';
 import { parseStartDelay } from '../../hosts/start-delay.ts';
 import type { Session } from '../../session/session.ts';
 import { withMarkOnHosts } from '../marks.ts';
+import { editCib } from '../restart-tasks.ts';
 import {
   getOptionName,
   isUnfinished,
@@ -32,9 +33,13 @@ import {
   findProblem,
   getDefaultTimeouts,
   getDelaySeconds,
+  getFencingDuration,
   getFullDelay,
+  getPresentFullDelay,
+  hasShortWait,
   listCibEdits,
   listDeletionEdits,
+  listWaitEdits,
   readCrashdumpTimeout,
   WATCHDOG_TIMEOUTS,
 } from './setup.ts';
@@ -179,9 +184,9 @@ export async function changeSbd(
   if (isExpectedFailure(request)) return session.error(request.message);
   const setup = resolveDelay(cluster, present, request);
   if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present)) {
-    const mark = { command: 'crm sbd configure delay-start', listHosts: () => [cluster.hosts[0]] };
+    const mark = { command: 'crm sbd configure', listHosts: () => [cluster.hosts[0]] };
     return withRunContext(session, context =>
-      withMarkOnHosts(session, context, mark, () => applyDelay(session, cluster, setup)),
+      withMarkOnHosts(session, context, mark, () => applyWithoutRestart(session, cluster, setup)),
     );
   }
   const watchdog = await prepareWatchdog(session, cluster, setup.watchdog);
@@ -194,26 +199,43 @@ export function resolveDelay(cluster: SbdCluster, present: SbdSetup, request: Sb
   const { startDelay } = request;
   if (startDelay === 'auto') return { ...request, startDelay: fullDelay };
   const grows =
-    startDelay === present.startDelay && startDelay !== 'yes' && startDelay >= getFullDelay(cluster, present);
+    startDelay === present.startDelay &&
+    startDelay !== 'yes' &&
+    startDelay >= getPresentFullDelay(cluster, present);
   return { ...request, startDelay: grows ? Math.max(startDelay, fullDelay) : startDelay };
 }
 
-/** The delay matters only at the next boot, so the cluster does not restart. */
-async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSetup): Promise<boolean> {
-  const { startDelay } = setup;
-  const seconds = getDelaySeconds(setup);
-  if (!printOutcome(session, await writeStartTimeout(session, hosts, seconds))) return false;
+/** For a cluster whose times of sbd stay. Its wait lacks the margin after a new quorum device, or after an upgrade. */
+export async function extendWatchdogWait(session: Session): Promise<boolean> {
+  const cluster = session.accept(await readSbdCluster(session));
+  const present = cluster && session.accept(await readPresentSetup(session, cluster));
+  if (cluster === undefined || present === undefined) return false;
+
+  if (!hasShortWait(cluster, present)) return true;
+  return applyWithoutRestart(session, cluster, resolveDelay(cluster, present, present));
+}
+
+/** `sbd` reads the delay only at the next boot, and the wait for the watchdogs not at all. */
+async function applyWithoutRestart(session: Session, cluster: SbdCluster, setup: SbdSetup): Promise<boolean> {
+  const { hosts } = cluster;
   const differing = hosts.filter(
-    ({ variables }) => parseStartDelay(variables.SBD_DELAY_START) !== startDelay,
+    ({ variables }) => parseStartDelay(variables.SBD_DELAY_START) !== setup.startDelay,
   );
-  if (differing.length === 0) {
-    session.info('no change in the configuration of sbd');
-    return true;
-  }
+  const edits = hasShortWait(cluster, setup) ? listWaitEdits(cluster, setup) : [];
+
   const getText = ({ text, variables }: SbdHost): string =>
-    setVariables(text, createDelayVariable(startDelay, variables));
-  if (!printOutcome(session, await writeSettings(session, differing, getText))) return session.error(REPEAT);
-  printDelay(session, setup);
+    setVariables(text, createDelayVariable(setup.startDelay, variables));
+  const outcome = await performInTurn(
+    () => writeStartTimeout(session, hosts, getDelaySeconds(setup)),
+    () => writeSettings(session, differing, getText),
+    () => editCib(session, ...edits),
+  );
+  if (!printOutcome(session, outcome)) return session.error(REPEAT);
+
+  if (edits.length > 0)
+    session.writeLine(`A lost node counts as fenced after ${getFencingDuration(cluster, setup)} s.`);
+  if (differing.length > 0) printDelay(session, setup);
+  if (edits.length === 0 && differing.length === 0) session.info('no change in the configuration of sbd');
   return true;
 }
 

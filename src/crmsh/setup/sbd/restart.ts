@@ -66,6 +66,6 @@ async function confirmRestart(
   return (
     texts.length === 0 ||
     (await session.confirm('Continue')) ||
-    session.error('not confirmed; nothing was changed ("crm --force" confirms)')
+    session.error('not confirmed; nothing was changed ("crm --yes" confirms)')
   );
 }

@@ -1,8 +1,8 @@
 /** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
 
 import type { Timing } from '../../../core/corosync/timing.ts';
-import { getResetTime } from '../../../core/health/unsafe-times.ts';
-import { parseInterval } from '../../../core/model/interval.ts';
+import { getResetTime, getWatchdogWait, WATCHDOG_MARGIN_MS } from '../../../core/health/unsafe-times.ts';
+import { parseDuration, parseInterval } from '../../../core/model/interval.ts';
 import { attribute, walk } from '../../../core/xml/element.ts';
 import type { DiskTimeouts, SbdSetup, StartDelay } from '../../../planning/procedures/setup/actions.ts';
 import { type CibEdit, setProperty } from '../../../planning/procedures/setup/operations.ts';
@@ -99,17 +99,29 @@ export const createDelayVariable = (startDelay: StartDelay, present: Variables):
     : { SBD_DELAY_START: String(startDelay || 'no') };
 
 /** The time for which the other nodes wait until a node counts as fenced. */
-function getFencingDuration({ disks, timeouts, crashdumpTimeout }: SbdSetup): number {
+export function getFencingDuration(
+  { quorumDeviceTimeout }: SbdCluster,
+  { disks, timeouts, crashdumpTimeout }: SbdSetup,
+): number {
   if (disks.length > 0) return timeouts.msgwait;
 
-  // Twice a very short timeout would end while sbd still feeds the watchdog of the lost node.
-  const margin = Math.max(timeouts.watchdog, getShortestWatchdog(0));
-  return timeouts.watchdog + margin + crashdumpTimeout;
+  // The usual wait of twice the timeout can end before, or just after, a short watchdog resets the lost node.
+  const extension = getShortestWatchdog(quorumDeviceTimeout) + WATCHDOG_MARGIN_MS / 1000;
+  return timeouts.watchdog + Math.max(timeouts.watchdog, extension) + crashdumpTimeout;
+}
+
+/** The wait for the watchdogs that the CIB has now. `undefined` if the cluster does not rely on them alone. */
+function readWatchdogWait(cluster: SbdCluster, { disks, timeouts }: SbdSetup): number | undefined {
+  const option = parseDuration(cluster.properties.get(getOptionName(cluster, 'watchdog-timeout')) ?? '');
+  if (disks.length > 0 || !option) return undefined;
+  return Math.ceil(getWatchdogWait(option, timeouts.watchdog * 1000) / 1000);
 }
 
 /** The start delay. It is at least as long as the delay that `sbd` chooses. */
-export const getDelaySeconds = (setup: SbdSetup): number =>
-  setup.startDelay === 'yes' ? getFencingDuration(setup) : setup.startDelay;
+export function getDelaySeconds({ startDelay, disks, timeouts, crashdumpTimeout }: SbdSetup): number {
+  if (startDelay !== 'yes') return startDelay;
+  return disks.length > 0 ? timeouts.msgwait : 2 * timeouts.watchdog + crashdumpTimeout;
+}
 
 /** The time from the failure of a node to the end of its fencing. A node with this delay returns only afterwards. */
 export function getFullDelay(cluster: SbdCluster, setup: SbdSetup): number {
@@ -119,26 +131,39 @@ export function getFullDelay(cluster: SbdCluster, setup: SbdSetup): number {
     .filter(pair => /^pcmk_delay_(?:max|base)$/.test(attribute(pair, 'name') ?? ''))
     .map(pair => Math.ceil((parseInterval(attribute(pair, 'value') ?? '') ?? 0) / 1000));
   const deviceDelay = Math.max(devices.length === 0 && hasTwoVotes(cluster) ? TWO_NODE_DELAY : 0, ...delays);
-  return cluster.detectionTime + (setup.disks.length > 0 ? deviceDelay : 0) + getFencingDuration(setup);
+  const fencing = getFencingDuration(cluster, setup);
+  return cluster.detectionTime + (setup.disks.length > 0 ? deviceDelay : 0) + fencing;
 }
 
+/** The same for the running set-up, whose wait can be shorter than that of a new one. */
+export function getPresentFullDelay(cluster: SbdCluster, present: SbdSetup): number {
+  const wait = readWatchdogWait(cluster, present) ?? Number.POSITIVE_INFINITY;
+  return Math.min(getFullDelay(cluster, present), cluster.detectionTime + wait);
+}
+
+export const hasShortWait = (cluster: SbdCluster, setup: SbdSetup): boolean =>
+  (readWatchdogWait(cluster, setup) ?? Number.POSITIVE_INFINITY) < getFencingDuration(cluster, setup);
+
 /** The edits that make the cluster fence with `sbd`. */
-export function listCibEdits(cluster: SbdCluster, setup: SbdSetup): readonly CibEdit[] {
-  const { disks } = setup;
-  const duration = getFencingDuration(setup);
+export const listCibEdits = (cluster: SbdCluster, setup: SbdSetup): readonly CibEdit[] => [
+  ...(setup.disks.length > 0 ? listDeviceEdits(cluster, setup) : listDeletionEdits(cluster)),
+  ...listWaitEdits(cluster, setup),
+  setProperty(getOptionName(cluster, 'enabled'), 'true'),
+];
+
+/** The wait for the watchdogs, and a timeout of the fencing that outlasts the wait of sbd. */
+export function listWaitEdits(cluster: SbdCluster, setup: SbdSetup): readonly CibEdit[] {
+  const duration = getFencingDuration(cluster, setup);
   const timeoutName = getOptionName(cluster, 'timeout');
   const present =
     (parseInterval(cluster.properties.get(timeoutName) ?? '') ?? DEFAULT_FENCING_TIMEOUT * 1000) / 1000;
   const needed = Math.ceil(1.2 * duration) + 10;
+
   return [
-    ...(disks.length > 0
-      ? listDeviceEdits(cluster, setup)
-      : [
-          ...listDeletionEdits(cluster),
-          setProperty(getOptionName(cluster, 'watchdog-timeout'), `${duration}s`),
-        ]),
     ...(needed > present ? [setProperty(timeoutName, `${needed}s`)] : []),
-    setProperty(getOptionName(cluster, 'enabled'), 'true'),
+    ...(setup.disks.length > 0
+      ? []
+      : [setProperty(getOptionName(cluster, 'watchdog-timeout'), `${duration}s`)]),
   ];
 }
 
