@@ -51,6 +51,6 @@ export async function runPageOnNodes(hosts: Hosts, type: Type): Promise<void> {
   assert.match(findOutput('corosync-quorumtool'), /Total votes: +4.*Qdevice/s);
   const status = await new Cluster(hosts).readStatus();
   assert.match(status, /<resource id="web"[^>]* role="Started"/);
-  assert.doesNotMatch(status, /<failure |node4/);
+  assert.doesNotMatch(status, /<failure |"node4"/);
   assert.deepEqual(hosts.readFencedHosts(), ['node3']);
 }

@@ -65,13 +65,14 @@ settings. Without -N, further hosts may have joined.`,
       },
     },
     join: {
-      usage: '[-c HOST] [-i INTERFACE …] [-y] [--erase]',
+      usage: '[-c HOST] [-i INTERFACE …] [-y] [-F] [--erase]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
       disturbsProcedures: false,
       help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST; on a terminal, the command asks for it
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
 -y, --yes                  answer all questions with yes
+-F, --force                also join a cluster with services that could not fence this host
 --erase                    delete a cluster with resources that this host has, and stop its services here
 --use-ssh-agent            create no ssh keys: an agent has those of the administrator
 

@@ -188,7 +188,7 @@ async function askForMember({ promptUser, options }: Session): Promise<string | 
 export async function runJoin(session: Session, words: readonly string[]): Promise<boolean> {
   const parsed = session.accept(parseSetup(session, words, JOIN_OPTIONS));
   if (parsed === undefined) return false;
-  const { values, positionals } = parsed;
+  const { values, positionals, isForced } = parsed;
   const member =
     values['cluster-node'] ?? positionals[0] ?? (values.yes ? undefined : await askForMember(session));
   if (member === undefined) return session.error('usage: join -c HOST, where HOST is a node of the cluster');
@@ -198,6 +198,7 @@ export async function runJoin(session: Session, words: readonly string[]): Promi
       member,
       interfaces: values.interface ?? [],
       erases: values.erase === true,
+      isForced,
       usesAgent: values['use-ssh-agent'] === true,
     }),
   );

@@ -103,3 +103,27 @@ for (const [line, answer, expected] of [
     const { output, errors } = await crm(line);
     assert.match(output + errors, expected);
   });
+
+test('a host joins a cluster with services only if a device can fence it, or with --force', async () => {
+  const join = (line: string, hostList: string, hasShop = true) => {
+    const cluster = new ModelCluster(3);
+    const list = `<instance_attributes id="p"><nvpair id="l" name="pcmk_host_list" value="${hostList}"/></instance_attributes>`;
+    const wrap = next => async command => {
+      const result = await next(command);
+      const output = result.output.replace('type="fence_apc"/>', `type="fence_apc">${list}</primitive>`);
+      return {
+        ...result,
+        output: hasShop ? output : output.replace(/<primitive id="shop".*?>|<lrm .*?<\/lrm>/g, ''),
+      };
+    };
+    return createModelShell(cluster, { on: 'node4', wrap }).crm(line);
+  };
+
+  assert.match(
+    (await join(JOIN, 'node1,node2,node3')).errors,
+    /nothing could fence node4.*nothing was changed/,
+  );
+  assert.equal((await join(JOIN, 'node1,node2,node3,node4')).status, 0);
+  assert.equal((await join(`${JOIN} --force`, 'node1,node2,node3')).status, 0);
+  assert.equal((await join(JOIN, 'node1,node2,node3', false)).status, 0);
+});

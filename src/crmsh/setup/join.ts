@@ -23,6 +23,7 @@ import {
   awaitCluster,
   awaitJoin,
   decideJoin,
+  findFencingGap,
   giveJoinBack,
   hasJoined,
 } from '../../planning/procedures/setup/join-steps.ts';
@@ -62,6 +63,8 @@ export interface JoinOptions {
   readonly interfaces: readonly string[];
   /** Replaces the cluster that this host has. */
   readonly erases: boolean;
+  /** Also joins if nothing can fence this host. */
+  readonly isForced: boolean;
   readonly usesAgent: boolean;
 }
 
@@ -93,6 +96,9 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
     const setup = { command: formatCommand(own), first: facts, decide };
     return reportJoin(session, await withRunContext(session, context => runSetup(session, context, setup)));
   }
+
+  const gap = options.isForced ? undefined : findFencingGap(facts, own.name);
+  if (gap !== undefined) return session.error(`${gap}; nothing was changed`);
 
   const cluster = (await confirmReplacement(session, [own]))
     ? await reachCluster(session, parties)

@@ -3,6 +3,7 @@
 import { expectDefined } from '../../../core/base/assert.ts';
 import type { CorosyncNode } from '../../../core/corosync/configuration.ts';
 import { findNodeByName } from '../../../core/model/names.ts';
+import { findFenceCoverage } from '../../../core/scheduler/fence-coverage.ts';
 import type { Past } from '../decision.ts';
 import type { Action, Task } from './actions.ts';
 import {
@@ -52,6 +53,20 @@ export const awaitCluster = (
   now.status !== undefined && member.isConfigured
     ? undefined
     : waitOrStop(now, `the cluster on ${member.name}`, MEMBER_SECONDS, `no cluster runs on ${member.name}`);
+
+/**
+ * No service is recovered while a lost node is unclean, not even one of another node. So a standby of the new node would not help.
+ * A cluster without services can get its devices later.
+ */
+export function findFencingGap({ status }: Facts, name: string): string | undefined {
+  if (status === undefined || !status.options.fencingEnabled) return undefined;
+  const isNode = findNodeByName(status.nodes, name) !== undefined;
+  const hasServices = status.resources.some(({ flags }) => !flags.fenceDevice);
+  if (isNode || !hasServices || !status.options.haveFencing) return undefined;
+
+  if (findFenceCoverage(status, name).obstacle === undefined) return undefined;
+  return `nothing could fence ${name}, so its loss would block the recovery of all services. First give it a fence device, or add it to the list of one: "crm resource param DEVICE set pcmk_host_list NODES". --force joins without`;
+}
 
 export const awaitJoin = (now: Situation, node: ClusterHost): Next => awaitOnline(now, [node], START_SECONDS);
 
