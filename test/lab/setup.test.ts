@@ -75,6 +75,15 @@ testOnHosts('the cluster stops, starts with a dead host, and renames a node', 3,
   await run('crm cluster start node3; crm -w maintenance off; crm resource clear shop');
   assert.doesNotMatch(await run('cibadmin --query'), /<procedure /);
 
+  // The stop reaches this host first. The agent would create its file on another one.
+  await run('crm -w resource move shop node1; crm -w resource clear shop');
+  const readFolders = () =>
+    run('for host in node2 node3; do ssh $host stat -c %y /run/resource-agents; done');
+  const folders = await readFolders();
+  await run('crm cluster stop --all');
+  assert.equal(await readFolders(), folders);
+  assert.doesNotMatch(await run('crm cluster start --all; crm_mon -1'), /standby/);
+
   await runSection(hosts, 'Stop everything');
   assert.deepEqual(hosts.readFencedHosts(), []);
   await run(
@@ -104,11 +113,11 @@ testOnHosts(
     await run(`crm cluster init -y -N node2,node3\n${SHOP}
 crm_ticket --ticket site --grant --force; crm configure rsc_ticket shop-site site: shop; crm -w resource move shop node1; echo first >${STATE}`);
     const init = 'crm cluster init sbd -y -S -w /dev/null';
-    await run(`${init}; crm --force sbd configure watchdog-timeout=20`);
+    await run(`${init}; crm --yes sbd configure watchdog-timeout=20`);
     const pid = await run('pidof corosync');
     await run(`${init}; crm_attribute --name stonith-watchdog-timeout --quiet | grep 40s`);
     assert.equal(await run('pidof corosync'), pid);
-    await run('crm --force sbd purge');
+    await run('crm --yes sbd purge');
     assert.equal(await run(`cat ${STATE}`), 'first\n');
     assert.doesNotMatch(await run('cibadmin --query'), /procedure|maintenance-mode/);
     assert.deepEqual(hosts.readFencedHosts(), []);

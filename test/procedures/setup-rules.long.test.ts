@@ -10,7 +10,7 @@ testOmissions('./setup-scenarios.ts', [
   },
   {
     title: 'a failed restart leaves the nodes stopped',
-    file: 'crmsh/setup/services.ts',
+    file: 'planning/procedures/setup/service-steps.ts',
     change: ["verb === 'restart' ? restoreNodes", 'false ? restoreNodes'],
     run: ['cluster restart --all', 'healthy', /^failure .* stop corosync/],
     violation: /^rule 2: shop stays down/m,

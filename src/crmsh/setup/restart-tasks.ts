@@ -88,7 +88,7 @@ export function restoreStatus(session: Session, { record }: Task<'restore-status
   const edits = attributes
     .filter(({ node }) => !remoteNodes.includes(node))
     .map((pair): CibEdit => ({ ...pair, kind: 'attribute' }));
-  if (tickets !== undefined) edits.push({ kind: 'tickets', xml: tickets });
+  if (tickets !== undefined) edits.push({ kind: 'status', xml: tickets });
   return editCib(session, ...edits);
 }
 

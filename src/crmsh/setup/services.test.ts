@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
+import { formatCall } from '../../../test/support/hosts/fake-hosts.ts';
 import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
 import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import type { CommandResult } from '../../../test/support/hosts/procedure-judge.ts';
@@ -234,4 +235,27 @@ test('a start looks again if the votes of one host are older than the status wit
   const { status, errors } = await shell.crm('cluster start --all');
   assert.equal(status, 0, errors);
   assert.equal(pauses, 1);
+});
+
+for (const verb of ['stop', 'restart'])
+  test(`a ${verb} of all nodes starts no service on a node that stops later`, async () => {
+    const cluster = new ModelCluster(3);
+    cluster.host('node3').runsShop = false;
+    cluster.host('node1').runsShop = true;
+    const { status } = await createModelShell(cluster).crm(`cluster ${verb} --all`);
+    assert.equal(status, 0);
+    assert.deepEqual(cluster.stops, ['shutdown']);
+    assert.equal(cluster.status.standby.size, 0);
+  });
+
+test('a stop of all nodes continues without its standby, and ends the standby if it fails', async () => {
+  const stopAll = async (failing: RegExp) => {
+    const cluster = new ModelCluster(3);
+    const wrap = next => command =>
+      failing.test(formatCall(command)) ? { status: 1, output: '', errors: 'busy' } : next(command);
+    await createModelShell(cluster, { wrap }).crm('cluster stop --all');
+    return cluster;
+  };
+  assert.deepEqual((await stopAll(/begin-standby/)).members, []);
+  assert.deepEqual((await stopAll(/unit stop/)).shopHosts, ['node3']);
 });

@@ -19,13 +19,14 @@ import {
   decideServices,
   findDanger,
   findStopObstacle,
+  giveServicesBack,
   listApart,
   type Peers,
   precedesOtherStarts,
   type ServiceGoal,
   type Verb,
 } from '../../planning/procedures/setup/service-steps.ts';
-import { describeUnvoted, listUnvoted, restoreNodes } from '../../planning/procedures/setup/units.ts';
+import { describeUnvoted, listUnvoted } from '../../planning/procedures/setup/units.ts';
 import { withRunContext } from '../cib/client.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
@@ -72,7 +73,7 @@ export async function controlServices(
       markHosts,
       markPeers: peers.quorate,
       decide: now => decideServices(now, goal, peers),
-      giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
+      giveBack: (now, taken) => giveServicesBack(now, taken, goal),
     }),
   );
   if (last === undefined) return false;
@@ -159,7 +160,7 @@ async function confirmStop(session: Session, goal: ServiceGoal): Promise<boolean
     return true;
   return (
     (await session.confirm('Stop anyway')) ||
-    session.error('not confirmed; nothing was changed ("crm --force" confirms)')
+    session.error('not confirmed; nothing was changed ("crm --yes" confirms)')
   );
 }
 

@@ -51,6 +51,8 @@ const CLUSTER_CHANGES = [
   'mark',
   'edit-cib',
   'hold-resources',
+  'begin-standby',
+  'end-standby',
   'delete-node',
   'set-defaults',
   'command',

@@ -37,6 +37,13 @@ function askManager(cluster: ModelCluster, host: ModelHost, operation: ClusterOp
     case 'set-defaults':
       cluster.cib.hasDefaults = true;
       return '';
+    case 'begin-standby':
+      for (const [name, id] of cluster.cib.nodes)
+        if (operation.nodeIds.includes(String(id))) cluster.status.standby.add(name);
+      return '';
+    case 'end-standby':
+      for (const name of operation.names) cluster.status.standby.delete(name);
+      return '';
     case 'delete-node':
       return void deleteNode(cluster, operation.name);
     case 'edit-cib':
@@ -58,7 +65,7 @@ function deleteNode(cluster: ModelCluster, name: string): void {
 function applyEdit(cluster: ModelCluster, host: ModelHost, edit: CibEdit): void {
   const { resources } = cluster.cib;
   if (edit.kind === 'property') setProperty(cluster, edit.name, edit.value);
-  if (edit.kind === 'tickets') cluster.status.hasTicket = true;
+  if (edit.kind === 'status') cluster.status.hasTicket = true;
   if (edit.kind === 'create-disk-device')
     resources.set(edit.id, `<primitive id="${edit.id}" class="stonith" type="fence_sbd"/>`);
   if (edit.kind === 'delete-resource') resources.delete(edit.id);

@@ -45,6 +45,8 @@ const createStatus = () => ({
   hasTicket: false,
   mark: '',
   down: new Set<string>(),
+  /** Until the stop of the node. */
+  standby: new Set<string>(),
 });
 
 export class ModelCluster extends FakeHosts<ModelHost> {
@@ -187,6 +189,7 @@ export class ModelCluster extends FakeHosts<ModelHost> {
     host.active.delete(unit);
     if (unit !== 'pacemaker') return;
     this.status.down.add(host.name);
+    this.status.standby.delete(host.name);
     this.#stopShop(host, 'shutdown');
     host.hasDlm &&= !this.#isManaged(host);
   }
@@ -239,12 +242,13 @@ export class ModelCluster extends FakeHosts<ModelHost> {
       cib.nodes.set(host.name, this.identify(host));
       this.status.down.delete(host.name);
       if (!isQuorate || !hasTicket) this.#stopShop(host, isQuorate ? 'ticket' : 'quorum');
+      if (this.status.standby.has(host.name)) this.#stopShop(host, 'shutdown');
     }
     // The history of a node in maintenance counts even if that node is offline.
     const isKnown = this.hosts.some(
       host => host.runsShop && (online.includes(host) || !this.#isManaged(host)),
     );
-    const target = online.findLast(({ name }) => !cib.closed.has(name));
+    const target = online.findLast(({ name }) => !cib.closed.has(name) && !this.status.standby.has(name));
     const canStart =
       cib.hasShop && isQuorate && hasTicket && !this.isInMaintenance && this.unclean.length === 0;
     if (target !== undefined && canStart && !isKnown) target.runsShop = true;

@@ -19,8 +19,9 @@ function formatNodeState(cluster: ModelCluster, name: string, id: number | undef
   const record = `<lrm_rsc_op id="shop_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0" op-digest="${EMPTY_DIGEST}" transition-key="1:1:0:x" crm_feature_set="3.16.1"/>`;
   const failure =
     cluster.cib.closed.get(name) === 'failure' ? formatPair(name, 'fail-count-shop', 'INFINITY') : '';
+  const standby = cluster.status.standby.has(name) ? formatPair(`status-${id}`, 'standby', 'on') : '';
   return `<node_state id="${id}" uname="${name}" in_ccm="${cluster.members.includes(host)}" crmd="${isOnline ? 'online' : 'offline'}" join="${isOnline ? 'member' : 'down'}" expected="${expected}">
-<transient_attributes id="${id}"><instance_attributes id="status-${id}">${failure}</instance_attributes></transient_attributes>
+<transient_attributes id="${id}"><instance_attributes id="status-${id}">${failure}${standby}</instance_attributes></transient_attributes>
 ${host.runsShop ? `<lrm id="${id}"><lrm_resources><lrm_resource ${SHOP}>${record}</lrm_resource></lrm_resources></lrm>` : ''}</node_state>`;
 }
 

@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../../core/base/assert.ts';
 import { NEW_LIMIT } from '../../../core/cib/access/limit.ts';
-import { element } from '../../../core/xml/element.ts';
+import { element, type XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
 import type { CibEdit } from '../../../planning/procedures/setup/operations.ts';
 import { quoteForShell, quoteIfNeeded } from '../../../system/ssh/host-command.ts';
@@ -31,7 +31,7 @@ function formatEdit(edit: CibEdit): string {
       const [node, name, value] = [edit.node, edit.name, edit.value].map(quoteForShell);
       return `${program} --node ${node} --name ${name} --update ${value}`;
     }
-    case 'tickets':
+    case 'status':
       return `cibadmin --modify --allow-create --scope status --xml-text ${quoteForShell(edit.xml)}`;
     case 'create-disk-device':
       return `cibadmin --create --scope resources --xml-text '<primitive id="${edit.id}" class="stonith" type="fence_sbd"/>'`;
@@ -49,6 +49,12 @@ function formatEdit(edit: CibEdit): string {
   }
 }
 
+function createStandby(id: string): XmlElement {
+  const pair = element('nvpair', { id: `status-${id}-standby`, name: 'standby', value: 'on' });
+  const set = element('instance_attributes', { id: `status-${id}` }, [pair]);
+  return element('node_state', { id }, [element('transient_attributes', { id }, [set])]);
+}
+
 export const CIB_SCRIPTS = {
   'read-cib': () => ({ script: 'cibadmin --query' }),
   /** Reads the file if the cluster does not run. */
@@ -63,6 +69,15 @@ export const CIB_SCRIPTS = {
   mark: ({ verb, xml }: { verb: string; xml: string }) => ({
     script: `cibadmin --${verb} --scope status --xml-text ${quoteForShell(xml)}`,
     timeoutSeconds: 10,
+  }),
+  'begin-standby': ({ nodeIds }: { nodeIds: readonly string[] }) => ({
+    script: formatEdit({ kind: 'status', xml: formatXml(element('status', {}, nodeIds.map(createStandby))) }),
+    timeoutSeconds: 10,
+  }),
+  'end-standby': ({ names }: { names: readonly string[] }) => ({
+    script: names
+      .map(name => `crm_attribute --lifetime reboot --node ${quoteForShell(name)} --name standby --delete`)
+      .join(' && '),
   }),
   'delete-node': ({ name }: { name: string }) => ({
     script: `crm_node --force --remove ${quoteForShell(name)}`,

@@ -47,7 +47,10 @@ export type NodeOperation =
     }
   | { readonly kind: 'reload-corosync' }
   | { readonly kind: 'remove-device-client' }
-  /** These two change the CIB. */
+  /** A standby that ends with the stop of each node. All nodes get it in one write. */
+  | { readonly kind: 'begin-standby'; readonly nodeIds: readonly string[] }
+  | { readonly kind: 'end-standby'; readonly names: readonly string[] }
+  /** These two change the configuration. */
   | { readonly kind: 'delete-node'; readonly name: string }
   | { readonly kind: 'set-defaults'; readonly values: Readonly<Record<string, string>> };
 
@@ -71,6 +74,10 @@ export function describeOperation(operation: NodeOperation): string {
       return 'reload corosync.conf';
     case 'remove-device-client':
       return 'stop corosync-qdevice';
+    case 'begin-standby':
+      return 'put the nodes in standby';
+    case 'end-standby':
+      return 'end the standby of the nodes';
     case 'delete-node':
       return `delete ${operation.name} from the configuration`;
     case 'set-defaults':
@@ -95,7 +102,7 @@ export type CibEdit =
       readonly name: string;
       readonly value: string;
     }
-  | { readonly kind: 'tickets'; readonly xml: string }
+  | { readonly kind: 'status'; readonly xml: string }
   | { readonly kind: 'create-disk-device' | 'delete-resource'; readonly id: string }
   /** Deletes the record of a restart, which is out of date after the edits before this one. */
   | { readonly kind: 'delete-record'; readonly path: string }

@@ -3,7 +3,9 @@
 import { parseDocument } from '../../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../../core/corosync/times.ts';
 import { findNodeByName } from '../../../core/model/names.ts';
-import { waitAtMost } from '../decision.ts';
+import type { NodeStatus } from '../../../core/status/cluster-status.ts';
+import { act, type Past, waitAtMost } from '../decision.ts';
+import type { Action } from './actions.ts';
 import {
   describeSilence,
   type Facts,
@@ -13,17 +15,19 @@ import {
   isOnline,
   isStopped,
   listNames,
+  listServices,
   listUnmanaged,
   selectStates,
 } from './facts.ts';
 import type { ClusterHost } from './operations.ts';
-import { hasTried, type Next, pursue, refuseIf, type Situation } from './steps.ts';
+import { hasTried, type Next, performOnce, pursue, refuseIf, type Situation } from './steps.ts';
 import {
   awaitOnline,
   awaitVotes,
   describeUnvoted,
   listUnits,
   listUnvoted,
+  restoreNodes,
   START,
   startNodes,
   stopUnit,
@@ -75,10 +79,55 @@ function decideBoot(now: Situation, verb: 'enable' | 'disable', { selected }: Se
 
 /** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
 function decideStop(now: Situation, goal: ServiceGoal): Next {
-  const next = stopUnit(now, goal.selected, 'pacemaker') ?? stopUnit(now, goal.selected, 'corosync');
+  const next =
+    beginStandby(now, goal) ??
+    stopUnit(now, goal.selected, 'pacemaker') ??
+    stopUnit(now, goal.selected, 'corosync');
   const isConfirmed = findDanger(goal.first, goal) !== undefined;
   return (
     next && (refuseIf(findStopObstacle(now, goal)) ?? refuseIf(!isConfirmed && findDanger(now, goal)) ?? next)
+  );
+}
+
+/**
+ * The stops reach the hosts one after the other. Meanwhile the cluster would start the services of the first node on another one,
+ * which stops next, and may lack their files. A failure of this step must not prevent the stop, as before a power cut.
+ */
+function beginStandby(now: Situation, { selected }: ServiceGoal): Next {
+  const nodes = listAvailableNodes(now);
+  const hosts = selectStates(now, selected).filter(host => isActive(host, 'pacemaker') && hasQuorum(host));
+  const canMove = nodes.length > 1 && listServices(now).length > 0;
+  const areAllSelected = nodes.every(({ name }) => findNodeByName(selected, name) !== undefined);
+  if (!canMove || !areAllSelected || !areAllMembers(now, selected) || now.attempts.length > 0)
+    return undefined;
+
+  const action = {
+    kind: 'begin-standby',
+    nodeIds: nodes.map(({ id }) => id),
+    hosts: hosts.slice(0, 1),
+  } as const;
+  return { ...act(action), mayFail: true };
+}
+
+const listAvailableNodes = ({ status }: Facts): readonly NodeStatus[] =>
+  (status?.nodes ?? []).filter(({ kind, online, standby }) => kind === 'cluster' && online && !standby);
+
+/** After a failure, the nodes that still run must not stay in the standby of the stop. */
+export function giveServicesBack(
+  now: Situation,
+  taken: Past<Action>,
+  { verb, first, selected }: ServiceGoal,
+): Next {
+  const attempt = taken.attempts.find(({ action }) => action.kind === 'begin-standby')?.action;
+  const nodeIds = attempt?.kind === 'begin-standby' ? attempt.nodeIds : [];
+  const names = (now.status?.nodes ?? [])
+    .filter(({ id, online, standby }) => nodeIds.includes(id) && online && standby)
+    .map(({ name }) => name);
+  const hosts = now.hosts.filter(host => isActive(host, 'pacemaker')).slice(0, 1);
+
+  return (
+    (names.length > 0 ? performOnce(now, { kind: 'end-standby', names, hosts }) : undefined) ??
+    (verb === 'restart' ? restoreNodes(now, first, selected) : undefined)
   );
 }
 
