@@ -32,6 +32,7 @@ import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listWarnings } from './warnings.ts';
+import { listWatchdogsWithDisks } from './watchdog-with-disks.ts';
 
 interface Circumstances {
   readonly steps?: readonly Step[] | undefined;
@@ -84,6 +85,7 @@ function judgeConfiguration(
     ...listMixedReleaseRisks(input.cib, changed),
     ...listHarms(comparison),
     ...listLastFencing(comparison),
+    ...listWatchdogsWithDisks(comparison),
     // On paper a fenced node never returns, so the outlook would have too few nodes.
     ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
     ...listDeletedDeployments(comparison),

@@ -28,6 +28,7 @@ const RULES = {
 
   // The protections of data.
   'last-fencing': refused('protection'),
+  'watchdog-with-disks': refused('protection'),
   'untied-writer': refused('protection'),
   'outdated-replica': refused('protection'),
   'deleted-deployment': refused('protection'),
