@@ -7,7 +7,7 @@ import type { ClientRequest } from '../../core/messages/client.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import { createEmptyPlan } from '../../planning/empty-plan.ts';
 import type { JudgedPlan, Plan } from '../../planning/plan.ts';
-import { type Finding, formatFinding } from '../../planning/risks/finding.ts';
+import { type Finding, formatFinding, selectRefusals } from '../../planning/risks/finding.ts';
 import type { Step } from '../../planning/steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { RunCommand } from '../session/copy.ts';
@@ -95,6 +95,17 @@ export async function admitChange(
   const isDoubted = questions.some(finding => finding.verdict === 'asked' && finding.kind === 'rejection');
   const question = isDoubted ? 'Change the parameters anyway' : 'Continue';
   return (await confirmOnTerminal(session, question)) ? admitted : undefined;
+}
+
+/** For a set-up that prepares hosts before it commits the change: a refusal must come first. The commit shows the other findings. */
+export async function checkRefusals(
+  session: Session,
+  before: XmlElement,
+  after: XmlElement,
+): Promise<boolean> {
+  const change = { before, after, write: WRITE_OF_TOOL };
+  const { plan, findings } = await judge(session, change);
+  return (await admitPlan(session, { ...change, plan, findings: selectRefusals(findings) })) !== undefined;
 }
 
 async function judge(session: Session, { before, after, steps }: Change): Promise<JudgedPlan> {

@@ -61,8 +61,8 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
       summary: 'stop using sbd, or only its crash dumps',
       hasPlan: false,
       disturbsProcedures: true,
-      help: `Disables sbd, renames its settings to sbd.bak, and deletes its fence device. Without another fence device, fencing is
-disabled. ${RESTART}`,
+      help: `Disables sbd, renames its settings to sbd.bak, and deletes its fence device. The cluster needs another fence device
+first. ${RESTART}`,
       run: (session, { words: [, ...words] }) => {
         if (words.length === 0) return purgeSbd(session);
         if (words.join() !== 'crashdump') return session.error('usage: purge [crashdump]');

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { SBD_FILE } from '../../../test/support/hosts/fake-operations.ts';
 import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
 import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
+import { element } from '../../core/xml/element.ts';
 import { createCib } from '../../playground/example.ts';
 import { addRemoteHost, removeRemoteHost } from './remote-hosts.ts';
 
@@ -51,6 +52,14 @@ for (const [name, before, after] of [
     await addRemoteHost(session, { ...ADDITION, name });
     assert.equal(cluster.readFile('node4', SBD_FILE), after);
   });
+
+test('without quorum, add-remote is refused before it changes a host', async () => {
+  const { session, takeErrors, cluster } = createRemoteShell();
+  session.request = async () => ({ ok: true, output: element('quorum', { quorate: 'false' }) });
+  assert.equal(await addRemoteHost(session, ADDITION), false);
+  assert.match(takeErrors(), /has no quorum/);
+  assert.deepEqual(cluster.log, []);
+});
 
 for (const failing of ['write-remote-key', 'pack-folder', 'start-remote', 'await-port'])
   test(`add-remote creates no connection, whose failure would fence the host, if ${failing} fails`, async () => {

@@ -19,6 +19,7 @@ import {
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
+import { checkRefusals } from '../cib/admit.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { findKeyPath, probeSetting, runWithSettings } from '../hosts/daemon-settings.ts';
 import { LOCAL_HOST, runOnEach, runOperation, toHost } from '../hosts/operations.ts';
@@ -59,6 +60,10 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   const { isActive, usesSbd, hostName } = inspected;
   const node = { ...inspected.node, port: inspected.node.port ?? (await findDefaultPort(session, members)) };
   const host = { name: node.name, host: options.host };
+
+  const added = session.accept(addRemoteNode(cib, node));
+  if (added === undefined || !(await checkRefusals(session, cib, added.cib))) return false;
+
   const key = session.accept(await shareKey(session, members));
   if (key === undefined || !(await installKey(session, host, { key, isActive }))) return false;
   if (!printOutcome(session, await copySecrets(session, { from: LOCAL_HOST, to: host }))) return false;

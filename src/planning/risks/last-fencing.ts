@@ -1,6 +1,7 @@
 /** The change after which nothing can fence any node. */
 
 import { indexResources } from '../../core/health/ties.ts';
+import { WATCHDOG_AGENT } from '../../core/model/fence-parameters.ts';
 import { readWatchdogOption } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { formatNames } from '../names.ts';
@@ -9,7 +10,10 @@ import { createFinding, type Finding } from './finding.ts';
 
 /** The ids of the fence devices, and the option that lets a watchdog fence. */
 function listMeansOfFencing(status: ClusterStatus): readonly string[] {
-  const devices = [...indexResources(status)].flatMap(([id, { flags }]) => (flags.fenceDevice ? id : []));
+  // A device with this agent only lists the nodes that the option applies to.
+  const devices = [...indexResources(status)].flatMap(([id, { flags, agent }]) =>
+    flags.fenceDevice && agent?.type !== WATCHDOG_AGENT ? id : [],
+  );
   const usesWatchdog = readWatchdogOption(status) !== 0;
   return usesWatchdog ? [...devices, 'fencing-watchdog-timeout'] : devices;
 }

@@ -143,17 +143,31 @@ test('a crash dump extends msgwait, and purge crashdump restores the options', a
   assert.deepEqual([readVariables().SBD_OPTS, readVariables().SBD_TIMEOUT_ACTION], ['-v', 'flush,reboot']);
 });
 
-test('without disks the device fence_sbd is deleted; purge disables fencing only if no device is left', async () => {
-  for (const [command, other, isDisabled] of [
+const POWER = '<primitive id="power" class="stonith" type="fence_apc"/>';
+const WITH_WATCHDOGS = {
+  settings: '#',
+  options: { 'have-watchdog': 'true', 'stonith-watchdog-timeout': '30s' },
+};
+
+test('without disks the device fence_sbd is deleted, and no purge switches fencing off', async () => {
+  for (const [command, other, force] of [
     ['cluster init sbd -S', '', false],
+    ['sbd purge', POWER, false],
     ['sbd purge', '', true],
-    ['sbd purge', '<primitive id="power" class="stonith" type="fence_apc"/>', false],
   ] as const) {
-    const { crm, listChanges } = createBench({ ...WITH_DISK, resources: DISK_DEVICE + other });
-    assert.ok(await crm(command));
+    const { crm, listChanges, takeErrors } = createBench({ ...WITH_DISK, resources: DISK_DEVICE + other });
+    assert.ok(await crm(command, { force }), takeErrors());
     assert.ok(listChanges().includes('crm --force configure delete pill'));
-    assert.equal(listChanges().includes('stonith-enabled false'), isDisabled);
+    assert.ok(!listChanges().includes('stonith-enabled false'));
   }
+});
+
+test('the change from watchdogs to a disk needs no --force, and neither does a purge without fencing', async () => {
+  const { crm, takeErrors } = createBench(WITH_WATCHDOGS);
+  assert.ok(await crm('cluster init sbd -y -s /dev/a', { force: false }), takeErrors());
+
+  const unfenced = createBench({ ...WITH_DISK, options: { 'stonith-enabled': 'false' } });
+  assert.ok(await unfenced.crm('sbd purge', { force: false }));
 });
 
 const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], RegExp])[] = [
@@ -183,7 +197,13 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['sbd device add /dev/b', { ...WITH_DISK, fails: /read-disk/ }, /cannot read the timeouts/],
   ['sbd device remove /dev/b', WITH_DISK, /not a disk of sbd/],
   ['sbd device remove /dev/a', WITH_DISK, /last disk/],
-  ['sbd purge', WITH_DISK, /fencing will be disabled.*not confirmed/s],
+  ['sbd purge', WITH_DISK, /removes the last fencing \(pill\)/],
+  ['sbd purge', WITH_WATCHDOGS, /removes the last fencing \(fencing-watchdog-timeout\)/],
+  [
+    'sbd purge',
+    { ...WITH_WATCHDOGS, resources: '<primitive id="watchdog" class="stonith" type="fence_watchdog"/>' },
+    /removes the last fencing/,
+  ],
 ];
 
 for (const [command, settings, message] of REFUSALS) {

@@ -5,10 +5,8 @@ import { type Failure, failWith, isExpectedFailure } from '../../../core/base/fa
 import { lookUp } from '../../../core/base/table.ts';
 import type { Timing } from '../../../core/corosync/timing.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
-import { attribute } from '../../../core/xml/element.ts';
 import { getWatchdog, setVariables } from '../../../observation/settings-file.ts';
 import type { SbdSetup, StartDelay } from '../../../planning/procedures/setup/actions.ts';
-import { setProperty } from '../../../planning/procedures/setup/operations.ts';
 import { REPEAT } from '../../../planning/procedures/setup/steps.ts';
 import { withRunContext } from '../../cib/client.ts';
 import { performOperation } from '../../hosts/operations.ts';
@@ -18,14 +16,7 @@ import { parseStartDelay } from '../../hosts/start-delay.ts';
 import type { Session } from '../../session/session.ts';
 import { withMarkOnHosts } from '../marks.ts';
 import { editCib } from '../restart-tasks.ts';
-import {
-  getOptionName,
-  isUnfinished,
-  listDiskDevices,
-  readSbdCluster,
-  type SbdCluster,
-  usesSbd,
-} from './cluster.ts';
+import { isUnfinished, listDiskDevices, readSbdCluster, type SbdCluster, usesSbd } from './cluster.ts';
 import { readDiskHeader, type SbdHost, warnOfSbdProblems } from './hosts.ts';
 import { restartCluster } from './restart.ts';
 import {
@@ -317,26 +308,17 @@ export async function purgeSbd(session: Session): Promise<boolean> {
   const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
   const hosts = cluster.hosts.filter(({ path }) => path !== '');
-  const hasDevice = cluster.primitives.some(
-    primitive =>
-      attribute(primitive, 'class') === 'stonith' &&
-      !['fence_sbd', 'fence_watchdog'].includes(attribute(primitive, 'type') ?? ''),
-  );
   if (
     !hosts.some(({ isActive, isEnabled }) => isActive || isEnabled) &&
     !isUnfinished(cluster) &&
     !(isTrue(cluster.properties.get('maintenance-mode')) && listDiskDevices(cluster).length > 0)
   )
     return session.error('sbd is not configured');
-  const warning =
-    'the cluster has no other fence device, so fencing will be disabled: after a failure, a service can run twice';
+
   return restartCluster(session, cluster, {
     command: 'crm sbd purge',
-    warnings: hasDevice ? [] : [warning],
+    warnings: [],
     task: { kind: 'purge-sbd', hosts },
-    edits: [
-      ...listDeletionEdits(cluster),
-      ...(hasDevice ? [] : [setProperty(getOptionName(cluster, 'enabled'), 'false')]),
-    ],
+    edits: listDeletionEdits(cluster),
   });
 }

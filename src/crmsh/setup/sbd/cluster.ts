@@ -21,6 +21,7 @@ export interface SbdConfiguration {
 }
 
 export interface SbdCluster extends SbdConfiguration {
+  readonly cib: XmlElement;
   /** This host is first. */
   readonly hosts: readonly [SbdHost, ...SbdHost[]];
   /** Seconds for which the quorum can be undecided while the quorum device is queried. 0 without such a device. */
@@ -46,7 +47,12 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | Fai
   const cib = parseXml(result.output);
   if (result.status !== 0 || !cib.ok)
     return failWith(`the cluster must run on this host: ${describeFailure(result)}`);
-  return { hosts: [first, ...others], ...readClusterTimes(document), ...readSbdConfiguration(cib.root) };
+  return {
+    cib: cib.root,
+    hosts: [first, ...others],
+    ...readClusterTimes(document),
+    ...readSbdConfiguration(cib.root),
+  };
 }
 
 export function readSbdConfiguration(cib: XmlElement): SbdConfiguration {

@@ -4,12 +4,15 @@
  */
 
 import { attribute } from '../../../core/xml/element.ts';
+import { setProperty } from '../../../planning/procedures/setup/operations.ts';
+import { predictEdits } from '../../../planning/procedures/setup/predict-edits.ts';
 import {
   findSbdObstacle,
   isUnfinished,
   type Restart,
   type SbdChange,
 } from '../../../planning/procedures/setup/restart-steps.ts';
+import { admitChange } from '../../cib/admit.ts';
 import type { Session } from '../../session/session.ts';
 import { prepareRestart, runRestart } from '../maintenance-restart.ts';
 import type { SbdCluster } from './cluster.ts';
@@ -32,10 +35,13 @@ export async function restartCluster(
   if (begin === undefined) return false;
   const obstacle = findSbdObstacle(begin.first);
   if (obstacle !== undefined) return session.error(obstacle);
-  if (!(await confirmRestart(session, cluster, warnings))) return false;
+
   const timeouts = [...cluster.properties].filter(
     ([name]) => change.task !== undefined && /^(?:stonith|fencing)-watchdog-timeout$/.test(name),
   );
+  if (!(await admitEdits(session, cluster, { ...change, timeouts }))) return false;
+  if (!(await confirmRestart(session, cluster, warnings))) return false;
+
   session.info('restarting the cluster on all nodes');
   const restart: Restart = {
     ...begin,
@@ -47,6 +53,26 @@ export async function restartCluster(
     advice:
       'the cluster stays in maintenance mode, perhaps without fencing. Correct the problem, run "crm cluster start --all", and repeat the command on this host',
   });
+}
+
+/** The edits follow the restart, when no refusal could undo the changes of the hosts. The restart itself waits for the quorum. */
+async function admitEdits(
+  session: Session,
+  { cib: before }: SbdCluster,
+  { task, timeouts, edits }: Omit<SbdChange, 'kind'>,
+): Promise<boolean> {
+  if (task === undefined) return true;
+
+  const after = predictEdits(before, [
+    ...timeouts.map(([name]) => setProperty(name)),
+    // The DC sets this option.
+    setProperty('have-watchdog', String(task.kind === 'write-sbd')),
+    ...edits,
+  ]);
+
+  // The set-up has tested the devices on the hosts, and the agent would reject a disk that has no header yet.
+  const change = { before, after, write: undefined, inspect: async () => [] };
+  return (await admitChange(session, change, { isConfirmed: true })) !== undefined;
 }
 
 /** Asks the user if services run or `warnings` has entries. */
