@@ -1,91 +1,181 @@
-/** Lets each node inspect the new resources of a change, through the cluster. So the page gets the same refusals as the shell, and neither needs ssh. */
+/** Lets each node inspect a change, through the cluster. So the page gets the same findings as the shell, and neither needs ssh. */
 
 import { type Failure, failWith, isExpectedFailure } from '../core/base/failure.ts';
-import { compareNames } from '../core/base/text.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
-import { type Candidate, type FoundHarm, MAX_CANDIDATES } from '../core/messages/inspection.ts';
+import { type FoundHarm, type Job, type Report, splitJob } from '../core/messages/inspection.ts';
 import { decodeTaskAnswer } from '../core/messages/node-tasks.ts';
+import { isHostHarm } from '../core/model/harms.ts';
 import { nodeName } from '../core/model/names.ts';
 import type { Inspection } from '../planning/agents/candidates.ts';
-import { createFinding, type Finding } from '../planning/risks/finding.ts';
+import type { AgentChanges } from '../planning/agents/changed-agents.ts';
+import { NO_TESTS, type NodeTests } from '../planning/agents/host-tests.ts';
+import { judgeTests, mergeLines, type TestedHost } from '../planning/agents/test-findings.ts';
+import { type Cause, createFinding, type Finding } from '../planning/risks/finding.ts';
 
 export interface InspectionClient {
   readonly request: (request: ClientRequest) => Promise<ClientReply>;
   readonly sleep: (milliseconds: number) => Promise<void>;
+  /** Whether this host has the program. */
+  readonly isProgram: (path: string) => boolean | Promise<boolean>;
   /** For a node that the cluster cannot ask. Returns nothing if its host is unknown. */
-  readonly inspectBySsh?: (inspection: Inspection) => Promise<readonly FoundHarm[] | Failure | undefined>;
+  readonly inspectBySsh?: (node: string, job: Job) => Promise<Report | Failure | undefined>;
+  /** For the tests that no node has performed. */
+  readonly inspectThisHost?: (job: Job) => Promise<Report | Failure>;
 }
 
 /** A node performs one inspection at a time. */
 const MAX_WAITS = 200;
 const WAIT_MS = 300;
 
+/** A user with the right to one group gets an empty report: that user may add its members, and may not inspect hosts. The write itself decides on that right. */
 async function requestInspection(
   client: InspectionClient,
   node: string,
-  candidates: readonly Candidate[],
-): Promise<readonly FoundHarm[] | Failure> {
-  const request = { kind: 'inspect', node: nodeName(node), candidates } as const;
+  job: Job,
+): Promise<Report | Failure> {
+  const request = { kind: 'inspect', node: nodeName(node), ...job } as const;
   let reply = await client.request(request);
   for (let count = 0; count < MAX_WAITS && !reply.ok && reply.refusal === 'exists'; count += 1) {
     await client.sleep(WAIT_MS);
     reply = await client.request(request);
   }
 
-  // A user with the right to one group may add its members, and may not inspect hosts. The write itself decides on that right.
-  if (!reply.ok) return reply.refusal === 'denied' ? [] : failWith(reply.message);
+  if (!reply.ok) return reply.refusal === 'denied' ? { harms: [] } : failWith(reply.message);
   const answer = reply.output && decodeTaskAnswer(reply.output);
-  return answer?.kind === 'inspected' ? answer.harms : failWith('its answer has no result');
+  return answer?.kind === 'inspected' ? answer : failWith('its answer has no result');
 }
 
-async function inspectInParts(
-  client: InspectionClient,
-  { node, candidates }: Inspection,
-): Promise<readonly FoundHarm[] | Failure> {
-  const harms: FoundHarm[] = [];
-  for (let start = 0; start < candidates.length; start += MAX_CANDIDATES) {
-    const result = await requestInspection(client, node, candidates.slice(start, start + MAX_CANDIDATES));
-    if (isExpectedFailure(result)) return result;
-    harms.push(...result);
+/** Ends at the first part without a report. */
+async function runInParts<Gap extends Failure | undefined>(
+  job: Job,
+  run: (part: Job) => Promise<Report | Gap>,
+): Promise<readonly Report[] | Gap> {
+  const reports: Report[] = [];
+  for (const part of splitJob(job)) {
+    const report = await run(part);
+    if (report === undefined || isExpectedFailure(report)) return report as Gap;
+    reports.push(report as Report);
   }
-  return harms;
+  return reports;
 }
 
-async function inspectNode(client: InspectionClient, inspection: Inspection): Promise<readonly FoundHarm[]> {
-  const result =
-    inspection.isRemote || inspection.isDown ? undefined : await inspectInParts(client, inspection);
-  if (result !== undefined && !isExpectedFailure(result)) return result;
+/** Returns nothing if neither the cluster nor ssh can ask the node. */
+async function inspectNode(
+  client: InspectionClient,
+  { node, isRemote, isDown, candidates, questions }: Inspection,
+): Promise<readonly Report[] | Failure | undefined> {
+  const job = { candidates, questions };
+  const reports =
+    isRemote || isDown ? undefined : await runInParts(job, part => requestInspection(client, node, part));
+  if (Array.isArray(reports)) return reports;
 
-  const bySsh = await client.inspectBySsh?.(inspection);
-  if (bySsh !== undefined && !isExpectedFailure(bySsh)) return bySsh;
+  const bySsh = await runInParts(job, async part => client.inspectBySsh?.(node, part));
+  return Array.isArray(bySsh) ? bySsh : reports;
+}
+
+type NodeHarm = Omit<FoundHarm, 'cause'> & { readonly node: string; readonly cause: Cause };
+
+function listHarms(
+  { node, isDown, candidates }: Inspection,
+  reports: readonly Report[] | Failure | undefined,
+): readonly NodeHarm[] {
+  if (reports !== undefined && !isExpectedFailure(reports))
+    return reports
+      .flatMap(({ harms }) => harms)
+      .map(({ cause = '', ...harm }) => ({ ...harm, node, cause: isHostHarm(cause) ? cause : 'host-harm' }));
 
   // The silent host may be the one whose boot would start a second copy.
-  const resource = inspection.candidates[0]?.id ?? '';
-  if (inspection.isDown)
-    return [
-      { resource, text: `it is offline, and its boot may mount the disk of ${resource}; start it first` },
-    ];
+  const resource = candidates[0]?.id;
+  if (resource === undefined) return [];
+  const refuse = (text: string) => [{ node, resource, text, cause: 'silent-host' } as const];
+  if (isDown) return refuse(`it is offline, and its boot may mount the disk of ${resource}; start it first`);
 
   // The daemon of a remote node performs no inspection, and ssh need not reach its host.
-  if (result === undefined) return [];
-
+  if (reports === undefined) return [];
   const remedy = 'repeat the command when "crm cluster health" finds that node well';
-  return [{ resource, text: `the check for ${resource} has no result (${result.message}); ${remedy}` }];
+  return refuse(`the check for ${resource} has no result (${reports.message}); ${remedy}`);
 }
 
-/** The hosts with the same harm share a refusal. */
-export async function inspectNodes(
-  client: InspectionClient,
-  inspections: readonly Inspection[],
-): Promise<readonly Finding[]> {
-  const results = await Promise.all(
-    inspections.map(async inspection =>
-      (await inspectNode(client, inspection)).map(harm => ({ ...harm, node: inspection.node })),
-    ),
-  );
+const listTested = (node: string, reports: readonly Report[] | Failure | undefined): readonly TestedHost[] =>
+  reports === undefined || isExpectedFailure(reports)
+    ? []
+    : reports.flatMap(({ tests }) => (tests === undefined ? [] : { node, ...tests }));
 
-  return [...Map.groupBy(results.flat(), ({ text }) => text)].map(([text, same]) => {
-    const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNames).join(', ');
-    return createFinding('host-harm', { object: same[0]?.resource ?? '', message: `${nodes}: ${text}` });
+/** One inspection for each node, with its candidates and its tests. */
+function joinTests(inspections: readonly Inspection[], all: readonly NodeTests[]): readonly Inspection[] {
+  const byNode = new Map(inspections.map(inspection => [inspection.node, inspection]));
+  for (const { node, isRemote, tests } of all) {
+    const inspection = byNode.get(node) ?? { node, isRemote, isDown: false, candidates: [], questions: {} };
+    byNode.set(node, { ...inspection, questions: { ...inspection.questions, tests } });
+  }
+  return [...byNode.values()];
+}
+
+/** The results of the nodes. This host stands in for the units that none of them has, and for the validations of the silent ones. */
+async function inspectNodes(client: InspectionClient, changes: AgentChanges) {
+  const answers = await Promise.all(
+    joinTests(changes.inspections, changes.tests).map(async inspection => ({
+      inspection,
+      reports: await inspectNode(client, inspection),
+    })),
+  );
+  const hosts = answers.flatMap(({ inspection, reports }) => listTested(inspection.node, reports));
+
+  const isPortable = (id: string): boolean =>
+    changes.primitives.some(
+      ({ primitive, firstStart }) => primitive.id === id && firstStart?.isPortable !== false,
+    );
+  const validations = answers
+    .flatMap(({ inspection, reports }) =>
+      Array.isArray(reports) ? [] : (inspection.questions.tests?.validations ?? []),
+    )
+    .filter(({ id }) => isPortable(id));
+  const units = answers.some(({ reports }) => Array.isArray(reports))
+    ? []
+    : changes.stops.map(({ unit }) => unit);
+  const job = { candidates: [], questions: { tests: { ...NO_TESTS, units, validations } } };
+  const ofThisHost = await runInParts(job, async part => client.inspectThisHost?.(part));
+
+  return {
+    harms: answers.flatMap(({ inspection, reports }) => listHarms(inspection, reports)),
+    hosts: [...hosts, ...listTested('this host', ofThisHost).map(host => ({ ...host, isStandIn: true }))],
+  };
+}
+
+/** All findings of the hosts and the agents. A change that needs neither sends no request. */
+export async function inspectChange(
+  client: InspectionClient,
+  changes: AgentChanges,
+): Promise<readonly Finding[]> {
+  const { harms, hosts } = await inspectNodes(client, changes);
+
+  const arePrograms = await Promise.all(changes.alerts.map(({ path }) => client.isProgram(path)));
+  const missingAlerts = changes.alerts.filter((_, i) => !arePrograms[i]);
+  return [
+    ...mergeLines(harms).map(({ cause, resource, nodes, text }) =>
+      createFinding(cause, { object: resource, message: `${nodes}: ${text}` }),
+    ),
+    ...judgeTests(changes, hosts),
+    ...missingAlerts.map(({ id, path }) =>
+      createFinding('doubtful-setting', {
+        object: id,
+        message: `the alert agent ${path} is not an executable file on this host`,
+      }),
+    ),
+  ];
+}
+
+/** The results of tests outside a change. Nothing if the node has not answered. */
+export async function requestTests(
+  client: InspectionClient,
+  { node, isRemote, tests }: NodeTests,
+): Promise<readonly TestedHost[] | undefined> {
+  const reports = await inspectNode(client, {
+    node,
+    isRemote,
+    isDown: false,
+    candidates: [],
+    questions: { tests },
   });
+  return Array.isArray(reports) ? listTested(node, reports) : undefined;
 }

@@ -19,9 +19,10 @@ import {
 import { readNodeChecks } from '../core/cib/node-checks.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { element } from '../core/xml/element.ts';
-import { listRejections } from '../crmsh/agents/before-write.ts';
+import { listHostFindings } from '../crmsh/agents/before-write.ts';
 import { checkHealth } from '../crmsh/commands/cluster-health.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
+import { formatFinding } from '../planning/risks/finding.ts';
 
 const SECRET = `${OCF} params key="lrm://"`;
 const EXPORTED = `primitive volumes LVM-activate\n${MOUNT} device=/dev/nfs/files\nprimitive nfs nfsserver nfs_shared_infodir=@/data/state
@@ -193,7 +194,7 @@ for (const [title, configuration, setup, expected] of [
     `chmod -x ${AGENT}`,
     /^shop may fail its probe and its stop on node2.*not executable$/,
   ],
-  ['is missing', OCF, `rm ${AGENT}`, /^WARNING: node2: shop cannot start there/],
+  ['is missing', OCF, `rm ${AGENT}`, /^node2: shop cannot start there/],
   [
     'is not probed',
     `${OCF}\nlocation never shop resource-discovery=never -inf: node2`,
@@ -204,8 +205,8 @@ for (const [title, configuration, setup, expected] of [
 ])
   test(`the shell tries a new agent that ${title}`, OPTIONS, async context => {
     const { session, start, status, read } = createCluster(context, configuration, setup);
-    const risks = await listRejections(session, { before: start('').cib, after: status.cib });
-    assert.match(risks.map(({ message }) => message).join() + read(), expected);
+    const risks = await listHostFindings(session, { before: start('').cib, after: status.cib });
+    assert.match(risks.map(formatFinding).join() + read(), expected);
   });
 
 test('the health of the demo runs no command on the workstation', OPTIONS, async context => {

@@ -12,6 +12,7 @@ import {
   SHOP,
   start,
   VIP,
+  withUnits,
 } from '../../test/support/hosts/script-hosts.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
 
@@ -23,17 +24,9 @@ const postgresql = mode => ({
   '/etc/postgresql/15/main/postgresql.conf': "data_directory = '/data'\t# comment\n",
 });
 const OTHER_NUMBERS = { shell: 'getent() { echo mysql:x:10$(echo $host | tr -dc 0-9):110; }' };
-/** `starters` has the units that systemd names as wanting or triggering each one. */
-const mountUnit = (what, where, starters, state = 'static') => ({
-  shell: `systemctl() { case "$*" in
-    list-unit-files*) echo 'data.mount ${state} -' ;;
-    *What*) printf '%s\\n' LoadState=loaded "What=${what.replace('/dev', '$root/dev')}" 'Where=${where}' ;;
-    ${Object.entries(starters)
-      .map(([unit, others]) => `*' ${unit}') printf '%s\\n' '${others}' ;;`)
-      .join('\n')}
-  esac; }`,
-});
-const AT_BOOT = { 'data.mount': 'multi-user.target' };
+const mountUnit = (what, where, others = {}, file = 'FragmentPath=/usr/data.mount') =>
+  withUnits({ 'data.mount': `What=${what}; Where=${where}; ${file}`, ...others });
+const AT_BOOT = { 'multi-user.target': 'Wants=data.mount' };
 const NONE = /^$/;
 /** The hosts have no address in the network of these two. */
 const foreign = (first = 'cidr_netmask=24', second = first) =>
@@ -82,18 +75,38 @@ for (const [title, configuration, host, expected] of [
     /^INFO: node2: .* is 30 s/,
   ],
   ['a unit without a limit that has 100 s', `${SHOP} op stop timeout=100s`, stopLimit(2 ** 64 / 1e6), NONE],
+  [
+    'a unit that the job of a timer pulls in',
+    SHOP,
+    withUnits({
+      'report.timer': 'Triggers=report.service; ActiveState=active',
+      'report.service': 'Wants=shop.service',
+    }),
+    /report.service, which report.timer starts, pulls in shop.service/,
+  ],
+  [
+    'a disk with noauto that a bind line pulls in',
+    FILES,
+    { '/etc/fstab': '/dev/sdb /srv/data ext4 noauto\n/srv/data/www /srv/www none bind\n' },
+    /the line for \/srv\/www in \/etc\/fstab makes systemd mount \/srv\/data/,
+  ],
   ['a disabled unit', SHOP, enable('other.service'), NONE],
-  ['an enabled socket', SHOP, enable('shop.socket', 'sockets'), /shop.socket is enabled/],
+  [
+    'an enabled socket',
+    SHOP,
+    { ...enable('shop.socket', 'sockets'), ...withUnits({ 'shop.socket': 'Triggers=shop.service' }) },
+    /shop.socket is enabled/,
+  ],
   [
     'an enabled init script',
     'primitive shop lsb:shop',
-    enable('shop.service', 'graphical', '/run/systemd/generator.late'),
+    withUnits({ 'graphical.target': 'Wants=shop.service' }),
     /is enabled/,
   ],
   [
     'a mount unit from fstab',
     'primitive srv systemd:srv.mount',
-    enable('srv.mount', 'local-fs', '/run/systemd/generator'),
+    { '/etc/fstab': '/dev/sdb /srv xfs defaults' },
     /noauto/,
   ],
   ['a unit that only its own target wants', SHOP, enable('shop.service', 'app'), NONE],
@@ -156,7 +169,7 @@ for (const [title, configuration, host, expected] of [
     'a folder in fstab',
     FILES,
     { '/etc/fstab': 'nas:/x\t/srv/data/ nfs nofail' },
-    /fstab mounts \/srv\/data\/ at boot, so files/,
+    /fstab mounts \/srv\/data at boot, so files/,
   ],
   [
     'a disk in fstab under another name',
@@ -191,8 +204,11 @@ for (const [title, configuration, host, expected] of [
   [
     'an automount unit',
     FILES,
-    mountUnit('/dev/sdb', '/data', { 'data.automount': 'local-fs.target' }),
-    /disable data.automount/,
+    mountUnit('/dev/sdb', '/data', {
+      'local-fs.target': 'Wants=data.automount',
+      'data.automount': 'Triggers=data.mount',
+    }),
+    /disable --now data.automount/,
   ],
   [
     'a mount unit whose link systemd has not loaded',
@@ -204,24 +220,29 @@ for (const [title, configuration, host, expected] of [
     'a mount unit that an enabled service needs',
     FILES,
     mountUnit('/dev/sdb', '/data', {
-      'data.mount': '"a\\\\x2db.service"',
-      'a\\x2db.service': 'multi-user.target',
+      'multi-user.target': 'Wants="a\\\\x2db.service"',
+      'a\\x2db.service': 'Requires=data.mount',
     }),
-    /delete that unit, which a\\x2db.service starts/,
+    /a\\x2db.service makes systemd mount \/data, .*delete data.mount/,
   ],
   [
     'a mount unit that no boot starts',
     FILES,
-    mountUnit('/dev/sdb', '/data', { 'data.mount': 'app.target', 'app.target': 'data.mount' }),
+    mountUnit('/dev/sdb', '/data', { 'app.target': 'Wants=data.mount' }),
     NONE,
   ],
   ['a mount unit for another disk', FILES, mountUnit('/dev/sdc', '/data', AT_BOOT), NONE],
-  ['the unit of a deleted line of fstab', FILES, mountUnit('/dev/sdb', '/data', AT_BOOT, 'generated'), NONE],
+  [
+    'the unit of a deleted line of fstab',
+    FILES,
+    mountUnit('/dev/sdb', '/data', AT_BOOT, 'FragmentPath=/usr/data.mount; SourcePath=/etc/fstab'),
+    NONE,
+  ],
   [
     'an automount of a mount unit of the cluster',
     'primitive srv systemd:srv.mount',
-    enable('srv.automount'),
-    /disable srv.automount/,
+    { ...enable('srv.automount'), ...withUnits({ 'srv.automount': 'Triggers=srv.mount' }) },
+    /disable --now srv.automount/,
   ],
   ['an address beside a dead link', VIP, {}, NONE],
   [

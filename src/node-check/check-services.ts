@@ -1,10 +1,10 @@
-/** The requirements of services that one script shows: for the check of a node, and before a change. */
+/** The requirements of services that one script shows, for the check of a node. */
 import type { HostFinding } from '../core/cib/node-checks.ts';
+import type { Layout } from '../core/messages/inspection.ts';
 import type { HostAccess } from '../observation/host-access.ts';
 import { GLANCE, observeHost } from '../observation/observe.ts';
 import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
-import { checkBootMounts } from './boot-mounts.ts';
 import { checkConnectionResets } from './connection-resets.ts';
 import { checkDrbdFencing } from './drbd.ts';
 import { checkAddresses } from './network.ts';
@@ -12,13 +12,14 @@ import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
 import type { Readiness } from './readiness.ts';
 import { checkAppendOnlyFile, checkQuotedPassword } from './redis.ts';
-import type { Service } from './services.ts';
+import type { Check, Service, ServiceResult } from './services.ts';
+import { checkStarters } from './starters.ts';
 import { checkUnits, type Units } from './units.ts';
 
 /** Each returns nothing if no service needs it. */
 const CHECKS = {
   serviceUnits: checkUnits,
-  bootMounts: checkBootMounts,
+  starters: checkStarters,
   autostart: checkAutostart,
   postgresql: checkPostgresqlStart,
   drbd: checkDrbdFencing,
@@ -42,25 +43,35 @@ interface ServiceObservation {
   readonly select: (service: Service) => Readiness;
 }
 
+/** Runs the checks as one script. `names` are those of their sections. */
+export async function runChecks(
+  access: HostAccess,
+  host: ClusterHost,
+  checks: readonly (Check | undefined)[],
+  names: readonly string[] = [],
+): Promise<{ readonly results: readonly ServiceResult[]; readonly failure: string | undefined }> {
+  const probes = checks.flatMap((check, i) =>
+    check === undefined ? [] : [[names[i] ?? `check${i}`, check] as const],
+  );
+  if (probes.length === 0) return { results: [], failure: undefined };
+
+  const limits = { ...GLANCE, skipsClock: true, loginSeconds: LOGIN_SECONDS };
+  const { facts, failure } = await observeHost(access, host, Object.fromEntries(probes), limits);
+  return { results: failure === undefined ? Object.values(facts).flat() : [], failure };
+}
+
 export async function observeServices(
   session: HostAccess,
   host: ClusterHost,
-  services: readonly Service[],
-  units: Units,
+  {
+    services,
+    units,
+    layout,
+  }: { readonly services: readonly Service[]; readonly units: Units; readonly layout: Layout },
 ): Promise<ServiceObservation> {
-  const checks = Object.entries(CHECKS).flatMap(([key, create]) => {
-    const check = create(services, units);
-    return check === undefined ? [] : [[key, check] as const];
-  });
-  const { facts = {}, failure } =
-    checks.length === 0
-      ? {}
-      : await observeHost(session, host, Object.fromEntries(checks), {
-          ...GLANCE,
-          skipsClock: true,
-          loginSeconds: LOGIN_SECONDS,
-        });
-  const byService = Map.groupBy(failure === undefined ? Object.values(facts).flat() : [], ([id]) => id);
+  const checks = Object.values(CHECKS).map(create => create(services, units, layout));
+  const { results: all, failure } = await runChecks(session, host, checks, Object.keys(CHECKS));
+  const byService = Map.groupBy(all, ([id]) => id);
   const select = ({ id }: Service): Readiness => {
     const results = (byService.get(id) ?? []).map(([, result]) => result);
     const findings = results.filter((result): result is HostFinding => 'text' in result);

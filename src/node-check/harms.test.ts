@@ -12,18 +12,20 @@ import {
   SHOP,
   start,
   VIP,
+  withUnits,
 } from '../../test/support/hosts/script-hosts.ts';
-import { listRejections } from '../crmsh/agents/before-write.ts';
-import { selectRefusals } from '../planning/risks/finding.ts';
+import { listHostFindings } from '../crmsh/agents/before-write.ts';
+import { selectRefusals, toWarnings } from '../planning/risks/finding.ts';
 
 /** The cluster does not answer here, so the shell inspects the hosts by ssh. */
 async function listRefusalsOf(context, host, before: string, update: string) {
-  const { session, takeErrors, commands } = createHosts(context, host);
+  const { session, commands } = createHosts(context, host);
   session.request = async () => ({ ok: false, refusal: 'unsupported', message: 'no inspection' });
   const { cib } = start(before);
-  const risks = await listRejections(session, { before: cib, after: load(cib, update) });
+  const risks = await listHostFindings(session, { before: cib, after: load(cib, update) });
   const refusals = selectRefusals(risks).map(({ message }) => message);
-  return { refusals: refusals.join('\n'), warnings: takeErrors(), commands };
+  const warnings = toWarnings(risks).map(({ message }) => message);
+  return { refusals: refusals.join('\n'), warnings: warnings.join('\n'), commands };
 }
 
 const drbdadm = (options: string, handlers = '') => ({
@@ -45,8 +47,128 @@ const listening = (...addresses: string[]) => ({
 });
 const mountedOn = (...folders: string[]) => ({ shell: `findmnt() { printf '%s\\n' ${folders.join(' ')}; }` });
 const PROXY = `${SHOP} meta check-url=http://localhost/ check-attribute=serves\nclone shops shop`;
+const ACCEPTED = /^$/;
+const NOAUTO = '/dev/sdb /srv/data xfs noauto\n';
+const fstab = (line: string) => ({ '/etc/fstab': `${NOAUTO}${line}\n` });
+const atBoot = (properties: string) =>
+  withUnits({ 'multi-user.target': 'Wants=other.service', 'other.service': properties });
+const job = (properties: string, timer = 'ActiveState=active') =>
+  withUnits({ 'job.timer': `Triggers=job.service; ${timer}`, 'job.service': properties });
+const EXPORT = 'primitive share exportfs directory=/srv/share';
+const WIKI = 'primitive wiki systemd:wiki';
+const WIKI_WANTS_SHOP = withUnits({ 'wiki.service': 'Wants=shop.service' });
+const SHOP_ON_DISK = { ...fstab(''), ...withUnits({ 'shop.service': 'RequiresMountsFor=/srv/data/shop' }) };
 
 for (const [title, update, host, expected] of [
+  ...['Wants', 'Requires', 'BindsTo', 'Upholds', 'OnFailure'].map(name => [
+    `a unit in ${name}= of an enabled one`,
+    SHOP,
+    atBoot(`${name}=shop.service`),
+    /^node1, node2: other.service pulls in shop.service, /,
+  ]),
+  [
+    'a unit that the job of a timer needs',
+    SHOP,
+    job('Requires=shop.service'),
+    /job.service, which job.timer starts,/,
+  ],
+  [
+    'a unit that the job of an unused timer needs',
+    SHOP,
+    job('Requires=shop.service', 'ActiveState=inactive'),
+    ACCEPTED,
+  ],
+  [
+    'a unit with an active socket',
+    SHOP,
+    withUnits({ 'web.socket': 'Triggers=shop.service; ActiveState=active' }),
+    /web.socket is active, .*"systemctl stop web.socket"/,
+  ],
+  [
+    'a unit that starts its own socket',
+    SHOP,
+    withUnits({
+      'shop.socket': 'Triggers=shop.service; ActiveState=active',
+      'shop.service': 'Requires=shop.socket',
+    }),
+    ACCEPTED,
+  ],
+  ['a unit that its own group pulls in', `${SHOP}\n${WIKI}\ngroup site shop wiki`, WIKI_WANTS_SHOP, ACCEPTED],
+  [
+    'a unit that another service pulls in',
+    `${SHOP}\n${WIKI}`,
+    WIKI_WANTS_SHOP,
+    /^[^\n]*wiki.service pulls in shop.service, but[^\n]*$/,
+  ],
+  [
+    'a unit that a clone pulls in',
+    `${SHOP}\n${WIKI}\nclone wikis wiki\ncolocation c inf: shop wikis`,
+    WIKI_WANTS_SHOP,
+    /wiki.service pulls in shop.service/,
+  ],
+  ['a unit that pulls in a clone', `${SHOP}\n${WIKI}\nclone shops shop`, WIKI_WANTS_SHOP, ACCEPTED],
+  [
+    'a disk with noauto and a bind line',
+    FILES,
+    fstab('/srv/data/www /www none bind'),
+    /line for \/www in .* makes systemd mount \/srv\/data/,
+  ],
+  [
+    'a disk with noauto and a bind line with noauto',
+    FILES,
+    fstab('/srv/data/www /www none bind,noauto'),
+    ACCEPTED,
+  ],
+  ['a disk with noauto below another mount', FILES, fstab('/dev/sdc /srv xfs defaults'), ACCEPTED],
+  [
+    'a disk with noauto above another mount',
+    FILES,
+    fstab('tmpfs /srv/data/tmp tmpfs defaults'),
+    /makes systemd mount/,
+  ],
+  ['a disk with noauto and a swap file', FILES, fstab('/srv/data/swap none swap sw'), /makes systemd mount/],
+  [
+    'a disk with noauto that another line names',
+    FILES,
+    fstab('nas:/a /a nfs x-systemd.requires-mounts-for=/srv/data'),
+    /makes systemd mount/,
+  ],
+  [
+    'a disk with noauto that an enabled unit needs',
+    FILES,
+    { ...fstab(''), ...atBoot('RequiresMountsFor=/srv/data/a') },
+    /other.service makes systemd mount \/srv\/data/,
+  ],
+  [
+    'a disk without a line that an enabled unit needs',
+    FILES,
+    atBoot('RequiresMountsFor=/srv/data/a'),
+    ACCEPTED,
+  ],
+  [
+    'a disk whose noauto systemd has not read yet',
+    FILES,
+    {
+      ...fstab(''),
+      ...withUnits({
+        'local-fs.target': 'Requires=srv-data.mount',
+        'srv-data.mount': 'SourcePath=/etc/fstab',
+      }),
+    },
+    ACCEPTED,
+  ],
+  [
+    'a disk with noauto that its own unit needs',
+    `${FILES}\n${SHOP}\ngroup site files shop`,
+    SHOP_ON_DISK,
+    ACCEPTED,
+  ],
+  [
+    'a disk with noauto that another service needs',
+    `${FILES}\n${SHOP}`,
+    SHOP_ON_DISK,
+    /shop.service pulls in the line for \/srv\/data/,
+  ],
   [
     'an enabled unit',
     SHOP,
@@ -89,6 +211,13 @@ for (const [title, update, host, expected] of [
   ['a free address', VIP, {}, /^$/],
   ['the address of a host', 'primitive vip IPaddr2 ip=10.0.0.1', {}, /eth0 has the address 10.0.0.1,/],
   ['that address in a maintenance', 'primitive vip IPaddr2 ip=10.0.0.1 meta maintenance=true', {}, /^$/],
+  [
+    'an export that /etc/exports has',
+    EXPORT,
+    { '/etc/exports': '/srv/share/ *(rw)\n' },
+    /exports also exports/,
+  ],
+  ['an export beside other lines', EXPORT, { '/etc/exports': '# /srv/share *\n/srv *(fsid=0)\n' }, ACCEPTED],
   ['an init script of NFS', NFS, initScript('+x'), /chmod -x/],
   ['DRBD without a policy', MIRROR, drbdadm(''), /r0 of DRBD has no fencing policy/],
   ['DRBD without a handler', MIRROR, drbdadm('--fencing=resource-only'), /no fencing policy/],
@@ -133,4 +262,9 @@ test('a change of the meta attributes of an enabled unit is accepted, and asks n
 test('a new folder for a disk that the cluster has mounted is accepted', async context => {
   const update = FILES.replace('/srv/data', '/srv/other');
   assert.equal((await listRefusalsOf(context, mountedOn('/srv/data'), FILES, update)).refusals, '');
+});
+
+test('a new unit that pulls in the unit of an existing service is refused', async context => {
+  const { refusals } = await listRefusalsOf(context, WIKI_WANTS_SHOP, SHOP, WIKI);
+  assert.match(refusals, /wiki.service pulls in shop.service/);
 });

@@ -1,68 +1,98 @@
-/** The inspection of a host: the harms that new resources would do there. The hourly check has most of these for the existing ones. */
+/** The inspection of a host: the harms that a change would do there, and its tests. The hourly check has most of these for the existing resources. */
 
-import { type Failure, failWith } from '../core/base/failure.ts';
-import type { Candidate, FoundHarm } from '../core/messages/inspection.ts';
+import { type Failure, failWith, isExpectedFailure } from '../core/base/failure.ts';
+import type { FoundHarm, Job, Layout, Report } from '../core/messages/inspection.ts';
 import type { HostHarm } from '../core/model/harms.ts';
 import type { HostAccess } from '../observation/host-access.ts';
-import { GLANCE, observeHost } from '../observation/observe.ts';
 import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
-import { checkBootMounts } from './boot-mounts.ts';
-import { LOGIN_SECONDS } from './check-services.ts';
+import { LOGIN_SECONDS, runChecks } from './check-services.ts';
 import { checkDrbdFencing } from './drbd.ts';
 import { checkHiddenFiles } from './hidden-files.ts';
 import { Inquiry } from './inquiry.ts';
+import { findLeftFiles } from './left-files.ts';
 import { checkDatabaseListeners, checkLocalDatabases } from './local-databases.ts';
 import { checkHostAddresses } from './network.ts';
-import { checkNfsInitScript, checkNfsTracker } from './nfs.ts';
+import { checkNfsInitScript, checkNfsTracker, checkOtherExports } from './nfs.ts';
 import { checkPresentMounts } from './present-mounts.ts';
 import { checkSameDisks } from './same-disks.ts';
-import type { Check, NewService } from './services.ts';
-import { checkEnabledUnits, readUnits, type Units } from './units.ts';
+import { type Check, type NewService, normalizeFolder, toParameterMap } from './services.ts';
+import { checkStarters } from './starters.ts';
+import { runTests } from './tests.ts';
+import { readUnits, type Units } from './units.ts';
 
 type CreateCheck = (services: readonly NewService[], units: Units) => Check | undefined;
 
-const CHECKS: Readonly<Record<HostHarm, readonly CreateCheck[]>> = {
-  'boot-start': [checkEnabledUnits, checkAutostart, checkPostgresqlStart],
-  'boot-mount': [checkBootMounts],
+/** `checkStarters` finds `boot-mount` and more of `boot-start`, and `findLeftFiles` finds `left-files`. */
+const CHECKS: Readonly<Record<Exclude<HostHarm, 'boot-mount' | 'left-files'>, readonly CreateCheck[]>> = {
+  'boot-start': [checkAutostart, checkPostgresqlStart],
   'present-mount': [checkPresentMounts],
   'same-disk': [checkSameDisks],
   'hidden-files': [checkHiddenFiles],
   'host-address': [checkHostAddresses],
   'unfenced-mirror': [checkDrbdFencing],
   'nfs-leftover': [checkNfsInitScript, checkNfsTracker],
+  'other-export': [checkOtherExports],
   'local-database': [checkLocalDatabases],
   'loopback-database': [checkDatabaseListeners],
 };
 
-const toService = (candidate: Candidate): NewService => ({
-  ...candidate,
-  parameters: new Map(candidate.parameters.map(({ name, value }) => [name, value])),
-});
+const NO_LAYOUT: Layout = { services: [], clones: [] };
 
-/** Changes nothing on the host. Fails if an answer is missing. */
+async function findHarms(
+  access: HostAccess,
+  host: ClusterHost,
+  { candidates, questions: { layout = NO_LAYOUT, moves } }: Job,
+): Promise<readonly FoundHarm[] | Failure> {
+  const inquiries: Inquiry[] = [];
+  const inquire = (folders: readonly string[]): Inquiry => {
+    const inquiry = new Inquiry(access, host, {
+      storage: folders.map(normalizeFolder),
+      loginSeconds: LOGIN_SECONDS,
+    });
+    inquiries.push(inquiry);
+    return inquiry;
+  };
+
+  const services = candidates.map(candidate => ({
+    ...candidate,
+    parameters: toParameterMap(candidate.parameters),
+  }));
+  const [units, leftFiles = []] = await Promise.all([
+    readUnits(inquire([]), services),
+    moves && findLeftFiles(moves, inquire),
+  ]);
+  const [gap] = inquiries.flatMap(({ failures }) => [...failures]);
+  if (gap !== undefined) return failWith(gap);
+
+  const checks = Object.entries(CHECKS).flatMap(([cause, creators]) =>
+    creators.map(create => withCause(cause, create(services, units))),
+  );
+  const { results, failure } = await runChecks(access, host, [
+    checkStarters(services, units, layout),
+    ...checks,
+  ]);
+  if (failure !== undefined) return failWith(failure);
+
+  const harms = results.flatMap(([resource, result]) =>
+    'text' in result ? { resource, text: result.text, cause: result.cause ?? '' } : [],
+  );
+  return [...harms, ...leftFiles];
+}
+
+const withCause = (cause: string, check: Check | undefined): Check | undefined =>
+  check && { ...check, read: output => check.read(output).map(([id, result]) => [id, { ...result, cause }]) };
+
+/** Changes nothing on the host. Fails if an answer about a harm is missing. */
 export async function inspectHost(
   access: HostAccess,
   host: ClusterHost,
-  candidates: readonly Candidate[],
-): Promise<readonly FoundHarm[] | Failure> {
-  const services = candidates.map(toService);
-  const inquiry = new Inquiry(access, host, { storage: [], loginSeconds: LOGIN_SECONDS });
-  const units = await readUnits(inquiry, services);
-  const [gap] = inquiry.failures;
-  if (gap !== undefined) return failWith(gap);
-
-  const checks = Object.values(CHECKS)
-    .flat()
-    .flatMap(create => create(services, units) ?? []);
-  if (checks.length === 0) return [];
-
-  const probes = Object.fromEntries(checks.map((check, i) => [`harm${i}`, check]));
-  const limits = { ...GLANCE, skipsClock: true, loginSeconds: LOGIN_SECONDS };
-  const { facts, failure } = await observeHost(access, host, probes, limits);
-  if (failure !== undefined) return failWith(failure);
-
-  return Object.values(facts)
-    .flat()
-    .flatMap(([resource, result]) => ('text' in result ? { resource, text: result.text } : []));
+  { candidates, questions = {} }: Pick<Job, 'candidates'> & Partial<Job>,
+): Promise<Report | Failure> {
+  const [harms, tests] = await Promise.all([
+    findHarms(access, host, { candidates, questions }),
+    questions.tests && runTests(access, host, questions.tests),
+  ]);
+  if (isExpectedFailure(harms)) return harms;
+  return isExpectedFailure(tests) ? tests : { harms, ...(tests && { tests }) };
 }

@@ -11,8 +11,8 @@ import {
   type Check,
   hasAgent,
   type NewService,
-  type Service,
   type ServiceResult,
+  type Setup,
   type Subject,
   warnOf,
   warnOfObstacle,
@@ -89,24 +89,30 @@ export function checkHostAddresses(all: readonly NewService[]): Check | undefine
   return { script: readShellFile('node-check/scripts/network.sh'), read };
 }
 
-export function checkAddresses(all: readonly Service[]): Check | undefined {
+/** `describe` has further findings about an address. */
+export function checkLinks(
+  all: readonly Setup[],
+  describe: (service: Setup, output: string) => readonly ServiceResult[] = () => [],
+): Check | undefined {
   const services = all.filter(isAddress);
   if (services.length === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
     const network = readNetwork(output);
     if (network.links.size === 0) return [];
-    const files = readStaticAddresses(output);
     return services.flatMap(service => [
       ...describeLink(service, network),
       ...describeSharedNetwork(service, network),
-      ...describeStaticAddress(service, files),
+      ...describe(service, output),
     ]);
   };
   return { script: readShellFile('node-check/scripts/network.sh'), read };
 }
 
+export const checkAddresses = (services: readonly Setup[]): Check | undefined =>
+  checkLinks(services, (service, output) => describeStaticAddress(service, readStaticAddresses(output)));
+
 /** The interface that has the address, else those that the agent can choose. */
-function listDevices(service: Service, { prefixes }: Network): readonly string[] {
+function listDevices(service: Setup, { prefixes }: Network): readonly string[] {
   const address = getAddress(service);
   const holder = service.isActiveHere
     ? prefixes.find(prefix => prefix.address === address)?.device
@@ -117,7 +123,7 @@ function listDevices(service: Service, { prefixes }: Network): readonly string[]
   return [...new Set(usable.map(prefix => prefix.device))];
 }
 
-function describeLink(service: Service, network: Network): readonly ServiceResult[] {
+function describeLink(service: Setup, network: Network): readonly ServiceResult[] {
   const { id, isActiveHere, parameters } = service;
   const devices = listDevices(service, network);
   if (!service.mayRunHere || devices.some(device => network.links.get(device))) return [];
@@ -146,7 +152,7 @@ function parsePrefixLength(netmask: string): number {
 }
 
 /** The IPv4 address as its agent adds it. Without a netmask, the agent takes that of the narrowest route. */
-function placeAddress(service: Service, network: Network): InterfaceAddress | undefined {
+function placeAddress(service: Setup, network: Network): InterfaceAddress | undefined {
   const address = getAddress(service);
   const [device] = listDevices(service, network);
   if (device === undefined || !isIPv4(address)) return undefined;
@@ -169,7 +175,7 @@ const isSameNetwork = (left: InterfaceAddress, right: InterfaceAddress | undefin
  * The first IPv4 address of a network is the primary one of its interface, and the kernel deletes all later ones with it. If the host
  * has none of its own there, the move of one service takes the address of another.
  */
-function describeSharedNetwork(service: Service, network: Network): readonly ServiceResult[] {
+function describeSharedNetwork(service: Setup, network: Network): readonly ServiceResult[] {
   const place = service.mayRunHere ? placeAddress(service, network) : undefined;
   if (place === undefined) return [];
   if (!network.withoutPromotion.has('all') || !network.withoutPromotion.has(place.device)) return [];
@@ -179,9 +185,9 @@ function describeSharedNetwork(service: Service, network: Network): readonly Ser
   if (network.addresses.some(other => !managed.has(other.address) && isSameNetwork(place, other))) return [];
 
   // A group stops its first address last.
-  const { parent } = service.resource;
+  const { group } = service;
   const victims = neighbours
-    .filter(other => other.mayRunHere && !(parent?.kind === 'group' && other.resource.parent === parent))
+    .filter(other => other.mayRunHere && (group === undefined || other.group !== group))
     .filter(other => isSameNetwork(place, placeAddress(other, network)))
     .map(({ id }) => id);
   if (victims.length === 0) return [];

@@ -2,7 +2,7 @@
 
 import { splitLines } from '../observation/observe.ts';
 import { readShellFile } from '../system/ssh/shell-files.ts';
-import { type Check, hasAgent, type NewService, type Subject, warnOf } from './services.ts';
+import { type Check, hasAgent, type NewService, normalizeFolder, type Subject, warnOf } from './services.ts';
 
 const findMovingServer = <Item extends Subject>(services: readonly Item[]): Item | undefined =>
   services.find(
@@ -31,4 +31,24 @@ export function checkNfsInitScript(services: readonly Subject[]): Check | undefi
     script: readShellFile('node-check/scripts/nfs-init-scripts.sh'),
     read: output => splitLines(output).map(file => warnOf(server.id, describe(file))),
   };
+}
+
+/** The NFS server reads its own files, and also admits the clients that they name. */
+export function checkOtherExports(all: readonly Subject[]): Check | undefined {
+  const exports = all.filter(service => hasAgent(service, /^exportfs$/) && service.mayRunHere);
+  if (exports.length === 0) return undefined;
+
+  const read = (output: string) =>
+    splitLines(output).flatMap(line => {
+      const [file, folder] = line.split(/ (.*)/);
+      return exports
+        .filter(({ parameters }) => normalizeFolder(parameters.get('directory')) === normalizeFolder(folder))
+        .map(({ id }) =>
+          warnOf(
+            id,
+            `${file} also exports ${folder}, so clients could reach it beside ${id}; delete that line`,
+          ),
+        );
+    });
+  return { script: readShellFile('node-check/scripts/exported-folders.sh'), read };
 }

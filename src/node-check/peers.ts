@@ -3,14 +3,14 @@
 import { splitLines } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
 import { formatShellCall } from '../system/ssh/shell-files.ts';
-import { type Check, hasAgent, type Service, type ServiceResult, warnOf } from './services.ts';
+import { type Check, hasAgent, type ServiceResult, type Setup, warnOf } from './services.ts';
 
 /** `list` has the names that a service needs, and `test` is that of `scripts/peer-names.sh`. */
 function checkNames(
-  services: readonly Service[],
-  list: (service: Service) => readonly string[],
+  services: readonly Setup[],
+  list: (service: Setup) => readonly string[],
   test: 'login' | 'resolve',
-  describe: (service: Service, name: string) => ServiceResult,
+  describe: (service: Setup, name: string) => ServiceResult,
 ): Check | undefined {
   const names = [...new Set(services.filter(({ mayRunHere }) => mayRunHere).flatMap(list))];
   if (names.length === 0) return undefined;
@@ -24,7 +24,7 @@ function checkNames(
   };
 }
 
-function listSshTargets(service: Service): readonly string[] {
+function listSshTargets(service: Setup): readonly string[] {
   const { parameters, migrationTargets } = service;
   const isPlain = !['migration_user', 'remoteuri'].some(name => parameters.has(name));
   return hasAgent(service, /^VirtualDomain$/) && parameters.get('migration_transport') === 'ssh' && isPlain
@@ -32,27 +32,27 @@ function listSshTargets(service: Service): readonly string[] {
     : [];
 }
 
-function describeFailedLogin({ id, migrationTargets }: Service, name: string): ServiceResult {
+function describeFailedLogin({ id, migrationTargets }: Setup, name: string): ServiceResult {
   const text = `${id} cannot migrate to ${name}, because "ssh ${name}" fails or asks a question`;
   const peer = migrationTargets.find(target => target.name === name);
   return [id, { level: 'warning', text, ...(peer && { peer }) }];
 }
 
-export const checkMigrationLogins = (services: readonly Service[]): Check | undefined =>
+export const checkMigrationLogins = (services: readonly Setup[]): Check | undefined =>
   checkNames(services, listSshTargets, 'login', describeFailedLogin);
 
-const listGaleraPeers = (service: Service): readonly string[] =>
+const listGaleraPeers = (service: Setup): readonly string[] =>
   hasAgent(service, /^galera$/)
     ? (service.parameters.get('wsrep_cluster_address')?.match(/(?<=\/\/|,)[a-z][\w.-]*/gi) ?? [])
     : [];
 
-export const checkGaleraNames = (services: readonly Service[]): Check | undefined =>
+export const checkGaleraNames = (services: readonly Setup[]): Check | undefined =>
   checkNames(services, listGaleraPeers, 'resolve', ({ id }, name) =>
     warnOf(id, `the name ${name} does not resolve, which ${id} needs`),
   );
 
 /** The files on a disk that moves between the hosts belong to a number. */
-function listOwners(service: Service): readonly string[] {
+function listOwners(service: Setup): readonly string[] {
   if (
     !hasAgent(service, /^(?:mysql|pgsql)$/) ||
     !service.listRequiredAgents().some(({ type }) => type === 'Filesystem')
@@ -64,7 +64,7 @@ function listOwners(service: Service): readonly string[] {
   ];
 }
 
-export function probeOwners(all: readonly Service[]): Check | undefined {
+export function probeOwners(all: readonly Setup[]): Check | undefined {
   const services = all.filter(({ mayRunHere }) => mayRunHere);
   const names = [...new Set(services.flatMap(listOwners))];
   if (names.length === 0) return undefined;

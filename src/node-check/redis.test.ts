@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { listHostServices } from '../planning/agents/host-services.ts';
 import { hostTime } from '../system/clock.ts';
 import { checkAppendOnlyFile, checkQuotedPassword } from './redis.ts';
-import { listServices } from './services.ts';
 
 const TEXT = `node 1: node1 attributes master-cache=1\nnode 2: node2\nproperty stonith-enabled=false
 primitive cache redis\nclone caches cache meta promotable=true`;
@@ -15,7 +15,7 @@ const status = readClusterStatus({ cib: startOnPaper(TEXT, hostTime().now).cib, 
 
 /** The real script runs for a server with these open files. */
 function listFindings(node: string, files: string): readonly string[] {
-  const check = checkAppendOnlyFile(listServices(status, status.nodeByName.get(node)));
+  const check = checkAppendOnlyFile(listHostServices(status, status.nodeByName.get(node)));
   if (check === undefined) return [];
   const script = `cat() { echo 7; }; ls() { echo '${files}'; }\n${check.script}`;
   return check.read(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).map(([, { text }]) => text);
@@ -37,7 +37,7 @@ test('a password that CONFIG REWRITE has quoted is named, and the named command 
   const folder = mkdtempSync(`${tmpdir()}/redis-`);
   context.after(() => rmSync(folder, { recursive: true }));
   const file = `${folder}/redis.conf`;
-  const [service] = listServices(status, status.nodeByName.get('node1'));
+  const [service] = listHostServices(status, status.nodeByName.get('node1'));
   const check = checkQuotedPassword([{ ...service, parameters: new Map([['config', file]]) }]);
   const run = (script: string) => execFileSync('sh', ['-c', script], { encoding: 'utf8' });
   const find = () => check.read(run(check.script)).map(([, { text }]) => text);

@@ -17,10 +17,9 @@ export const NEED_TEXTS: Readonly<Record<Need['kind'], string>> = {
 
 /** The findings of the check. */
 export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
-  serviceUnits:
-    'a unit that is missing, masked or invalid; an enabled unit, socket, timer, path or automount that starts the service, or the server of its agent',
-  bootMounts:
-    'a line of `/etc/fstab` or a mount unit by which a boot mounts the disk or folder of a `Filesystem`',
+  serviceUnits: 'a unit that is missing, masked or invalid',
+  starters:
+    'anything else that can start the service or the server of its agent, or mount the disk or folder of a `Filesystem`: a boot, a line of `/etc/fstab`, a socket, timer, path or automount, or a unit of another service, also through a chain of dependencies',
   autostart: '`virsh autostart` for a virtual machine',
   postgresql: "`auto` in Debian's `start.conf` of PostgreSQL",
   drbd: 'a resource of DRBD with neither a fencing policy and its handler nor a quorum',

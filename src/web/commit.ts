@@ -1,7 +1,7 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
 import { type Admission, admit, type Consent } from '../client/admission.ts';
-import { inspectNodes } from '../client/inspections.ts';
+import { inspectChange } from '../client/inspections.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { checkReportedSettings, checkReportedTables, runTrial } from '../client/standby-trial.ts';
 import { writeChange } from '../client/write-change.ts';
@@ -20,7 +20,7 @@ import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
-import { createFinding, type Finding } from '../planning/risks/finding.ts';
+import type { Finding } from '../planning/risks/finding.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
 import {
   type Caller,
@@ -31,8 +31,8 @@ import {
   requireCib,
   requireWriteAccess,
 } from './access.ts';
-import { checkAgents } from './agent-checks.ts';
 import { ApiError, expectSuccess } from './errors.ts';
+import { listMetadataFindings } from './metadata-findings.ts';
 import { createWebClient } from './procedure-client.ts';
 
 export interface CommitOptions {
@@ -57,22 +57,21 @@ export async function admitChange(
   requireValidPlan(proposal.plan);
 
   const { request } = createWebClient(caller);
-  return admit({ request, inspect: () => inspectChange(caller, agents) }, proposal, consent);
+  return admit({ request, inspect: () => listHostFindings(caller, agents) }, proposal, consent);
 }
 
 export function requireValidPlan({ problems }: Plan): void {
   if (problems.length > 0) throw new ApiError(422, 'invalid', 'The change has errors', problems);
 }
 
-export async function inspectChange(caller: Caller, agents: AgentChanges): Promise<readonly Finding[]> {
-  const found = mayUseSecrets(caller)
-    ? await checkAgents(caller.agents, agents, (await caller.cluster.readLocalNode())?.name)
-    : { risks: [], warnings: [] };
-  const harms = await inspectNodes(createWebClient(caller), agents.inspections);
-  const warnings = found.warnings.map(({ object = '', message }) =>
-    createFinding('doubtful-setting', { object, message }),
-  );
-  return [...harms, ...found.risks, ...warnings];
+export async function listHostFindings(caller: Caller, agents: AgentChanges): Promise<readonly Finding[]> {
+  // An agent can execute its parameters, so the user needs the permission to configure any resource.
+  if (!mayUseSecrets(caller)) return [];
+
+  return [
+    ...(await inspectChange({ ...createWebClient(caller), isProgram: caller.agents.isProgram }, agents)),
+    ...(await listMetadataFindings(caller.agents, agents.primitives)),
+  ];
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {

@@ -23,7 +23,7 @@ RestartSec=5
 
 const PRIMITIVES = {
   shop: 'systemd:shop',
-  cache: 'systemd:redis-server',
+  cache: 'systemd:redis-server meta storage=external',
   disk: defineMount('mariadb'),
   mariadb: MARIADB.definition,
   route: 'ocf:heartbeat:Route params destination=10.77.8.0/24 device=vpn0 family=ip4',

@@ -10,6 +10,8 @@ ExecStart=/bin/sleep infinity
 WantedBy=multi-user.target
 `;
 
+const JOB = '[Unit]\nWants=wiki.service\n[Service]\nExecStart=/bin/true\n';
+
 const MIRROR = `resource r0 {
   device /dev/drbd0; disk ${SHARED_DISK}; meta-disk internal;
   on node1 { address 10.77.0.1:7788; }
@@ -85,6 +87,77 @@ testOnHosts(
       await hosts.execute('node1', 'crm resource meta shop-unit set migration-threshold 3');
       await hosts.execute('node1', 'crm export /root/cluster.crm && crm apply /root/cluster.crm');
       await hosts.execute('node2', 'systemctl disable shop');
+    });
+
+    await context.test(
+      'a unit that the job of a timer pulls in is refused, and named by the health',
+      async () => {
+        await hosts.writeFile('/etc/systemd/system/wiki.service', SHOP);
+        await hosts.writeFile('/etc/systemd/system/wiki-job.service', JOB);
+        await hosts.execute('node2', 'systemd-run --unit=wiki-job --on-calendar=yearly');
+        const add = 'configure primitive wiki systemd:wiki meta target-role=Stopped';
+        const finding = /node2: wiki-job.service, which wiki-job.timer starts, pulls in wiki.service/;
+        assert.match(await expectRefusal(hosts, `crm ${add}`), finding);
+
+        await hosts.execute('node1', `crm --force ${add}`);
+        assert.match(await hosts.execute('node2', 'crm cluster health --local 2>&1 || true'), finding);
+        await remove(hosts, 'wiki');
+      },
+    );
+
+    await context.test('a disk with noauto is refused while an enabled unit needs it', async () => {
+      const add = `crm configure primitive files Filesystem device=${SHARED_DISK} directory=/srv/my-data fstype=ext4 meta target-role=Stopped`;
+      await hosts.writeFile(
+        '/etc/systemd/system/reader.service',
+        `[Unit]\nRequiresMountsFor=/srv/my-data/a\n${SHOP}`,
+      );
+      await hosts.execute(
+        'node2',
+        `ln -s ${SHARED_DISK} /disk; echo '/disk /srv/my-data ext4 noauto' >/etc/fstab; systemctl enable reader`,
+      );
+      assert.match(
+        await expectRefusal(hosts, add),
+        /^node2: reader.service makes systemd mount \/srv\/my-data/,
+      );
+
+      await hosts.execute('node2', 'systemctl disable reader');
+      await hosts.execute('node1', add);
+      await remove(hosts, 'files');
+      await hosts.execute('node2', ': >/etc/fstab; systemctl daemon-reload');
+    });
+
+    await context.test(
+      'a unit whose files would stay behind is refused, unless that is declared',
+      async () => {
+        const recipe = 'crm script run application id=notes unit=notes ip=10.77.0.133';
+        await hosts.writeFile(
+          '/etc/systemd/system/notes.service',
+          `[Service]\nStateDirectory=notes\n${SHOP}`,
+        );
+        assert.match(
+          await expectRefusal(hosts, recipe),
+          /^node1, node2: notes.service keeps its files in \/var\/lib\/notes/,
+        );
+        assert.match(
+          await expectRefusal(hosts, 'crm configure primitive db systemd:mysql'),
+          /the recipe database/,
+        );
+
+        await hosts.execute('node1', `${recipe} storage=external`);
+        assert.match(
+          await expectRefusal(hosts, 'crm resource meta notes-unit delete storage'),
+          /keeps its files/,
+        );
+        await remove(hosts, 'notes-unit notes-ip notes-carrier-watch');
+      },
+    );
+
+    await context.test('the agent on the node rejects a wrong parameter', async () => {
+      const refusal = await expectRefusal(
+        hosts,
+        'crm configure primitive net Route destination=192.0.2.0/24 device=eht0',
+      );
+      assert.match(refusal, /^net is new, .* on node\d, its agent rejects the parameters/);
     });
 
     await context.test('a new gateway does not stop the service', async () => {

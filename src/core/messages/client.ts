@@ -22,7 +22,7 @@ import type { Duration } from '../base/time.ts';
 import { CIB_CALL, type Problem } from '../cib/call.ts';
 import type { NodeName, ResourceId } from '../model/names.ts';
 import { ELEMENT, type XmlElement } from '../xml/element.ts';
-import { CANDIDATES } from './inspection.ts';
+import { CANDIDATES, QUESTIONS } from './inspection.ts';
 import { PORTS, type TaskKind } from './node-tasks.ts';
 
 /** An account of the operating system. */
@@ -151,8 +151,8 @@ const CLIENT_REQUEST = variants('kind', {
   reload: record({ resource: name<ResourceId>(), node: NODE }),
   /** Runs the check of a host. The reply follows its end. */
   check: record({ node: NODE }),
-  /** Looks for the harms that new resources would do on a cluster node. */
-  inspect: record({ node: NODE, candidates: CANDIDATES }),
+  /** Looks for the harms that a change would do on a cluster node, and runs its tests there. */
+  inspect: record({ node: NODE, candidates: CANDIDATES, questions: optional(QUESTIONS) }),
   /** The ports on which a primitive listens on a cluster node. */
   'list-ports': record({ resource: name<ResourceId>(), node: NODE }),
   /** Lets a cluster node connect to these ports of the address that the primitive manages. */

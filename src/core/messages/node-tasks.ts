@@ -24,7 +24,19 @@ import { encodeUtf8 } from '../base/text.ts';
 import type { NodeName } from '../model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
-import { CANDIDATES, decodeCandidate, encodeCandidate, FOUND_HARM } from './inspection.ts';
+import {
+  CANDIDATES,
+  decodeCandidate,
+  decodeJson,
+  encodeAsJson,
+  encodeCandidate,
+  FOUND_HARM,
+  QUESTIONS,
+  RESULT_KINDS,
+  type Report,
+  TEST_RESULTS,
+  type TestResults,
+} from './inspection.ts';
 
 /** An answer is in the total order of all messages, so a long one would delay the messages of a fencing. */
 export const MAX_LOG_BYTES = 32_000;
@@ -68,7 +80,7 @@ export const NODE_TASK = variants('kind', {
   log: TASK_SUBJECT,
   reload: TASK_SUBJECT,
   check: record({}),
-  inspect: record({ candidates: CANDIDATES }),
+  inspect: record({ candidates: CANDIDATES, questions: optional(QUESTIONS) }),
   'list-ports': TASK_SUBJECT,
   connect: record({ address: TEXT, ports: PORTS }),
 });
@@ -97,7 +109,7 @@ const TASK_ANSWER = variants('kind', {
   /** The journal of `unit`, or else the output of the agent. The oldest line is first. `isCut`: there are earlier lines. */
   log: record({ unit: optional(TEXT), lines: list(LOG_LINE), isCut: BOOLEAN }),
   done: record({}),
-  inspected: record({ harms: list(FOUND_HARM) }),
+  inspected: record({ harms: list(FOUND_HARM), tests: optional(TEST_RESULTS) }),
   /** The ports on which a resource listens, or those that have accepted a connection. */
   ports: record({ ports: PORTS }),
   refused: record({ refusal: oneOf(...TASK_REFUSALS), reason: TEXT }),
@@ -112,7 +124,10 @@ export const RAW_TASK_ANSWER: Shape<TaskAnswer> = variants('kind', {
     isCut: BOOLEAN,
   }),
   done: openRecord({}),
-  inspected: openRecord({ harms: list(openRecord({ resource: ANY_TEXT, text: ANY_TEXT })) }),
+  inspected: openRecord({
+    harms: list(openRecord({ resource: ANY_TEXT, text: ANY_TEXT, cause: optional(TEXT) })),
+    tests: optional(TEST_RESULTS),
+  }),
   ports: openRecord({ ports: PORTS }),
   refused: openRecord({ refusal: oneOf(...TASK_REFUSALS), reason: ANY_TEXT }),
 });
@@ -142,6 +157,7 @@ export const TASK_MESSAGE = variants('kind', {
     resource: TEXT,
     node: name<NodeName>(),
     candidates: optional(CANDIDATES),
+    questions: optional(QUESTIONS),
     ports: optional(PORTS),
   }),
   answer: record({ id: TEXT, answer: TASK_ANSWER }),
@@ -156,8 +172,10 @@ const toPrintable = (text: string): string => text.replace(UNPRINTABLE, '\u{FFFD
 const encodeLine = ({ time, text }: LogLine): XmlElement => element('line', { time, text });
 
 /** The size in a message between nodes, where one `"` takes six bytes. */
+const measure = (xml: XmlElement): number => encodeUtf8(JSON.stringify(formatXml(xml))).length;
+
 const measureLine = ({ time, text }: LogLine): number =>
-  encodeUtf8(JSON.stringify(formatXml(encodeLine({ time, text: toPrintable(text) })))).length;
+  measure(encodeLine({ time, text: toPrintable(text) }));
 
 /** Returns the last lines that fit into an answer. A line is never split, because a part of a secret would escape the masker. */
 export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
@@ -169,20 +187,41 @@ export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
   return lines.slice(lastDropped + 1);
 }
 
+const fitText = (text: string): string => toPrintable(text.slice(0, MAX_REASON_LENGTH));
+
+/** Keeps the limits, and the most important results that fit into these bytes. */
+function fitTests({ limits, results }: TestResults, bytes: number): TestResults {
+  let room = bytes - measure(encodeAsJson('tests', limits));
+  const fitting = results
+    .toSorted((left, right) => RESULT_KINDS.indexOf(left.kind) - RESULT_KINDS.indexOf(right.kind))
+    .map(result => ({ ...result, text: result.text.slice(0, MAX_REASON_LENGTH).replace(/.+/g, toPrintable) }))
+    .filter(result => {
+      room -= measure(encodeAsJson('tests', result));
+      return room >= 0;
+    });
+  return { limits, results: fitting };
+}
+
+function fitReport({ harms, tests }: Report): TaskAnswer {
+  const answer = {
+    kind: 'inspected',
+    harms: harms.slice(0, MAX_HARMS).map(({ resource, text, cause }) => ({
+      resource: fitText(resource),
+      text: fitText(text),
+      ...(cause !== undefined && { cause }),
+    })),
+  } as const;
+  return tests
+    ? { ...answer, tests: fitTests(tests, MAX_LINES_BYTES - measure(encodeTaskAnswer(answer))) }
+    : answer;
+}
+
 /** Returns an answer that is printable and within `MAX_LOG_BYTES`. Its secrets must be masked already. */
 export function fitAnswer(answer: TaskAnswer): TaskAnswer {
   if (answer.kind === 'done') return answer;
   if (answer.kind === 'ports') return { kind: 'ports', ports: answer.ports.slice(0, MAX_PORTS) };
-  if (answer.kind === 'inspected') {
-    const fit = (text: string): string => toPrintable(text.slice(0, MAX_REASON_LENGTH));
-    const harms = answer.harms.slice(0, MAX_HARMS);
-    return {
-      kind: 'inspected',
-      harms: harms.map(({ resource, text }) => ({ resource: fit(resource), text: fit(text) })),
-    };
-  }
-  if (answer.kind === 'refused')
-    return { ...answer, reason: toPrintable(answer.reason.slice(0, MAX_REASON_LENGTH)) };
+  if (answer.kind === 'inspected') return fitReport(answer);
+  if (answer.kind === 'refused') return { ...answer, reason: fitText(answer.reason) };
 
   const lines = keepLastLines(answer.lines).map(({ time, text }) => ({ time, text: toPrintable(text) }));
   return {
@@ -200,11 +239,10 @@ export function encodeTaskAnswer(answer: TaskAnswer): XmlElement {
   if (answer.kind === 'done') return element('answer', { done: true });
   if (answer.kind === 'ports') return element('answer', { ports: answer.ports.join(' ') });
   if (answer.kind === 'inspected')
-    return element(
-      'answer',
-      { inspected: true },
-      answer.harms.map(harm => element('harm', harm)),
-    );
+    return element('answer', { inspected: true }, [
+      ...answer.harms.map(harm => element('harm', harm)),
+      ...(answer.tests ? [encodeAsJson('tests', answer.tests)] : []),
+    ]);
   if (answer.kind === 'refused') return element('answer', { refusal: answer.refusal, reason: answer.reason });
   return element('answer', { unit: answer.unit, cut: answer.isCut }, answer.lines.map(encodeLine));
 }
@@ -220,11 +258,16 @@ export function decodeTaskAnswer(xml: XmlElement): TaskAnswer {
   if (ports !== undefined) return { kind: 'ports', ports: parsePorts(ports) };
 
   if (attribute(xml, 'inspected') === 'true') {
-    const harms = childrenNamed(xml, 'harm').map(harm => ({
-      resource: attribute(harm, 'resource') ?? '',
-      text: attribute(harm, 'text') ?? '',
-    }));
-    return { kind: 'inspected', harms };
+    const harms = childrenNamed(xml, 'harm').map(harm => {
+      const cause = attribute(harm, 'cause');
+      return {
+        resource: attribute(harm, 'resource') ?? '',
+        text: attribute(harm, 'text') ?? '',
+        ...(cause && { cause }),
+      };
+    });
+    const tests = decodeJson(xml, 'tests', TEST_RESULTS);
+    return { kind: 'inspected', harms, ...(tests && { tests }) };
   }
 
   const unit = attribute(xml, 'unit');
@@ -246,7 +289,10 @@ export const encodeTaskMessage = (message: TaskMessage): XmlElement =>
           node: message.node,
           ports: message.ports?.join(' '),
         },
-        message.candidates?.map(encodeCandidate),
+        [
+          ...(message.candidates ?? []).map(encodeCandidate),
+          ...(message.questions ? [encodeAsJson('questions', message.questions)] : []),
+        ],
       )
     : element('task_answer', { id: message.id }, [encodeTaskAnswer(message.answer)]);
 
@@ -255,8 +301,10 @@ export function decodeTaskMessage(xml: XmlElement): TaskMessage | undefined {
   if (xml.name === 'task_request') {
     const node = (attribute(xml, 'node') ?? '') as NodeName;
     const task = TASK_KINDS.find(kind => kind === attribute(xml, 'task'));
+    const questions = decodeJson(xml, 'questions', QUESTIONS);
     const candidates = task === 'inspect' && {
       candidates: childrenNamed(xml, 'candidate').map(decodeCandidate),
+      ...(questions && { questions }),
     };
     const ports = task === 'connect' && { ports: parsePorts(attribute(xml, 'ports') ?? '') };
     const resource = attribute(xml, 'resource') ?? '';

@@ -17,14 +17,17 @@ const OF_CONFIGURATION = {
 
 /** Each host has to be asked for these: `node-check/harms.ts`. */
 const OF_HOSTS = {
-  'boot-start': 'a boot of a host starts the service outside the cluster, as with an enabled unit',
-  'boot-mount': 'a boot of a host mounts the disk or the folder, as with a line of /etc/fstab',
+  'boot-start': 'anything but the cluster can start the service, as an enabled unit or the job of a timer',
+  'boot-mount': 'anything but the cluster can mount the disk or the folder, as a line of /etc/fstab',
+  'left-files':
+    'the unit has a StateDirectory= on no disk of the cluster, or is that of a database without a disk',
   'present-mount': 'a host has mounted the disk in another folder',
   'same-disk': 'another resource mounts the disk under another name',
   'hidden-files': 'a host has files in the mount point, which the disk would hide',
   'host-address': 'a host has the address, or adds it at boot',
   'unfenced-mirror': 'the resource of DRBD has no fencing policy, so an outdated disk could be promoted',
   'nfs-leftover': 'an init script or a running nfsdcld would make a move of the NFS server fail',
+  'other-export': 'a host has the folder in /etc/exports, which would admit further clients',
   'local-database': 'MariaDB or MySQL runs on a host, or the disk would hide its databases',
   'loopback-database': 'MariaDB or MySQL listens only on the loopback, so no client would reach its address',
 } as const;
@@ -43,6 +46,8 @@ const OF_SET_UPS = {
 export type ConfigurationHarm = keyof typeof OF_CONFIGURATION;
 export type HostHarm = keyof typeof OF_HOSTS;
 export type Harm = ConfigurationHarm | HostHarm | keyof typeof OF_SET_UPS;
+
+export const isHostHarm = (cause: string): cause is HostHarm => Object.hasOwn(OF_HOSTS, cause);
 
 /** Each text continues "It is refused if". */
 export const HARMS: Readonly<Record<Harm, string>> = { ...OF_CONFIGURATION, ...OF_HOSTS, ...OF_SET_UPS };

@@ -7,8 +7,8 @@ import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { encodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { applyChange } from '../../planning/change.ts';
-import { createFinding } from '../../planning/risks/finding.ts';
-import { listRejections } from './before-write.ts';
+import { toRisks } from '../../planning/risks/finding.ts';
+import { listHostFindings } from './before-write.ts';
 
 const CLUSTER = `node 1: node1
 primitive web ocf:pacemaker:Dummy params fake=good
@@ -100,10 +100,10 @@ async function judge(present: string, update: string, answerOn: (host: string, i
   const { cib: after, problems } = applyChange(before, { update }, now);
   assert.deepEqual(problems, []);
 
-  const [risk] = await listRejections(session, { before, after });
+  const [risk] = toRisks(await listHostFindings(session, { before, after }));
   if (risk === undefined) return 'nothing';
   assert.match(risk.message, /^net is (?:new|running).*no device eht0$/s);
-  return risk.verdict === 'refused' ? 'refusal' : 'warning';
+  return risk.isRefused ? 'refusal' : 'warning';
 }
 
 const ROUTE_ON_NODE2 = 'primitive net ocf:heartbeat:Route params device=eht0\nlocation home net 9: node2';
@@ -166,7 +166,7 @@ test('check-frequency never runs no agent, and still refuses a harm on a host', 
   const update = 'primitive shop systemd:shop\nprimitive net ocf:heartbeat:Route params device=eht0';
   const { cib: after } = applyChange(before, { update }, now);
 
-  assert.deepEqual(await listRejections(session, { before, after }), [
-    createFinding('host-harm', { object: 'shop', message: 'node1: shop.service is enabled' }),
+  assert.deepEqual(toRisks(await listHostFindings(session, { before, after })), [
+    { kind: 'harm', object: 'shop', message: 'node1: shop.service is enabled', isRefused: true },
   ]);
 });

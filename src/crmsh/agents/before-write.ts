@@ -1,35 +1,59 @@
-/** Checks of a change that need the agents on this host, just before the shell sends it. */
+/** The findings of the hosts and the agents for a change of the shell. */
 
+import { type InspectionClient, inspectChange } from '../../client/inspections.ts';
+import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { describeMissingAlertAgent, listAgentChanges } from '../../planning/agents/changed-agents.ts';
+import { listInspections } from '../../planning/agents/candidates.ts';
+import { type AgentChanges, listAgentChanges } from '../../planning/agents/changed-agents.ts';
+import { NO_TESTS } from '../../planning/agents/host-tests.ts';
 import type { Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
-import { isProgram } from '../../system/program-file.ts';
 import type { Session } from '../session/session.ts';
-import { checkChangedServices } from './check-change.ts';
-import { inspectHosts } from './inspect-hosts.ts';
-import { listShortStops } from './unit-limits.ts';
-import { validateChanges } from './validations.ts';
+import { createInspectionClient } from './inspect-hosts.ts';
 
-/** The harms on the hosts, and the running and the new services whose agents reject their parameters, or cannot run on some node. Also warns of missing alert agents, and of mistakes on the hosts. */
-export async function listRejections(
-  session: Session,
-  { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
+interface Change {
+  readonly before: XmlElement;
+  readonly after: XmlElement;
+  /** If present, the hosts look only for the harms of the new resources that it selects. */
+  readonly isInspected?: (resource: ResourceStatus) => boolean;
+}
+
+/** No node answers for a file, so this host stands in. It need not be one of the nodes, so it judges no new resource. */
+function inspectFile(
+  { inspectBySsh: _, ...client }: InspectionClient,
+  changes: AgentChanges,
 ): Promise<readonly Finding[]> {
+  const tests = changes.tests.flatMap(entry => {
+    const validations = entry.tests.validations.filter(({ formerCall }) => formerCall !== undefined);
+    return validations.length === 0 ? [] : { ...entry, tests: { ...NO_TESTS, validations } };
+  });
+  const request = async () =>
+    ({ ok: false, refusal: 'unsupported', message: 'a file has no hosts' }) as const;
+  return inspectChange({ ...client, request }, { ...changes, inspections: [], tests });
+}
+
+function selectChanges({ options }: Session, { before, after, isInspected }: Change): AgentChanges {
+  const input = { cib: before, ...hostTime() };
+  if (isInspected !== undefined)
+    return {
+      primitives: [],
+      stops: [],
+      tests: [],
+      alerts: [],
+      inspections: listInspections(input, after, isInspected),
+    };
+
+  // The setting spares the agents. It can come from an old crm.conf, so it must not hide a harm.
+  const changes = listAgentChanges(input, after);
+  return options.checkFrequency === 'never' ? { ...changes, stops: [], tests: [] } : changes;
+}
+
+/** Prints nothing. */
+export async function listHostFindings(session: Session, change: Change): Promise<readonly Finding[]> {
   // The copy for `--plan` runs no programs.
   if (session.options.plan) return [];
-  const { primitives, stops, inspections, alerts } = listAgentChanges({ cib: before, ...hostTime() }, after);
-  for (const { id, path } of alerts)
-    if (!isProgram(path)) session.warn(`${id}: ${describeMissingAlertAgent(path)}`);
 
-  const harms = await inspectHosts(session, after, inspections);
-  // The setting spares the agents. It can come from an old crm.conf, so it must not hide a harm.
-  if (session.options.checkFrequency === 'never') return harms;
-
-  return [
-    ...harms,
-    ...(await checkChangedServices(session, after, primitives, harms)),
-    ...(await validateChanges({ session, before, after }, primitives)),
-    ...(await listShortStops(session, before, stops)),
-  ];
+  const client = createInspectionClient(session, change.after);
+  const changes = selectChanges(session, change);
+  return session.usesCibFile ? inspectFile(client, changes) : inspectChange(client, changes);
 }

@@ -33,7 +33,7 @@ export async function requestAdvice(
 ): Promise<Advice | undefined> {
   if (mayBeUnit(agent)) {
     const { requestUnitLimits } = await import('./unit-limits.ts');
-    const hosts = await requestUnitLimits(session, draft.original, agent.type);
+    const hosts = await requestUnitLimits(session, draft, agent.type);
     return adviseForUnit(hosts.map(({ limits }) => limits));
   }
 

@@ -41,13 +41,16 @@ export const createAdmissionClient = (session: Session, change: Omit<Change, 'wr
   inspect: change.inspect ?? (() => inspectChange(session, change)),
 });
 
-async function inspectChange(session: Session, change: Omit<Change, 'write'>): Promise<readonly Finding[]> {
-  const isSame = (name: 'resources' | 'op_defaults' | 'alerts'): boolean =>
-    sectionOf(change.before, name) === sectionOf(change.after, name);
-  if (isSame('resources') && isSame('op_defaults') && isSame('alerts')) return [];
+/** The deletion of a constraint can let a unit move without its files. */
+const INSPECTED_SECTIONS = ['resources', 'constraints', 'op_defaults', 'alerts'] as const;
 
-  const { listRejections } = await import('../agents/before-write.ts');
-  return listRejections(session, change);
+async function inspectChange(session: Session, change: Omit<Change, 'write'>): Promise<readonly Finding[]> {
+  const isSame = (name: (typeof INSPECTED_SECTIONS)[number]): boolean =>
+    sectionOf(change.before, name) === sectionOf(change.after, name);
+  if (INSPECTED_SECTIONS.every(isSame)) return [];
+
+  const { listHostFindings } = await import('../agents/before-write.ts');
+  return listHostFindings(session, change);
 }
 
 /** For a command that shows the plan. Prints the errors and the findings. Returns nothing if the change must not be sent. */

@@ -1,8 +1,6 @@
 import { isAddress } from '../../core/health/addresses.ts';
-import { listInspections } from '../../planning/agents/candidates.ts';
 import { createWrite } from '../../planning/change.ts';
-import { hostTime } from '../../system/clock.ts';
-import { inspectHosts } from '../agents/inspect-hosts.ts';
+import { listHostFindings } from '../agents/before-write.ts';
 import { admitChange, type ShellConsent } from '../cib/admit.ts';
 import { commitDraft, reportProblems, verifyDraft } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
@@ -18,8 +16,7 @@ async function checkDraft(session: Session): Promise<boolean> {
 
   // The set-up itself takes the server from systemd, so the hosts are inspected only for the address.
   const { original: before, cib: after } = draft;
-  const inspections = listInspections({ cib: before, ...hostTime() }, after, isAddress);
-  const inspect = () => inspectHosts(session, after, inspections);
+  const inspect = () => listHostFindings(session, { before, after, isInspected: isAddress });
 
   const change = { before, after, write: createWrite(before, after), inspect };
   return (await admitChange(session, change, { isConfirmed: true })) !== undefined;

@@ -225,7 +225,7 @@ export class AgentRunner {
   /** Never rejects. */
   runTask(task: NodeTask): Promise<TaskAnswer> {
     if (task.kind === 'check') return checkNode();
-    if (task.kind === 'inspect') return inspectThisHost(task.candidates);
+    if (task.kind === 'inspect') return inspectThisHost(task);
     if (task.kind === 'connect') return connectToPorts(task);
     if (task.kind === 'list-ports') return listPorts(this.#listProcesses(task));
     if (task.kind === 'log') return this.readLog(task);

@@ -6,25 +6,30 @@ import { listHostNodes } from '../../core/health/node-checks.ts';
 import { runsOnAllNodes } from '../../core/health/plain-clones.ts';
 import { listServices } from '../../core/health/settings.ts';
 import { listCompanions } from '../../core/health/ties.ts';
-import { type Candidate, INSPECTED_PARAMETERS } from '../../core/messages/inspection.ts';
+import {
+  type Candidate,
+  INSPECTED_PARAMETERS,
+  type Job,
+  type Moves,
+} from '../../core/messages/inspection.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { listRivalDisks, readDisk } from '../risks/taken-disks.ts';
+import { describeLayout } from './layout.ts';
 
-export interface Inspection {
+export interface Inspection extends Job {
   readonly node: string;
   readonly isRemote: boolean;
   /** Shut down or fenced. */
   readonly isDown: boolean;
-  readonly candidates: readonly Candidate[];
 }
 
 /** The OCF agents for which `node-check/harms.ts` has a check. It has one for each unit. */
 const INSPECTED_AGENTS =
-  /^(?:IPaddr2?|IPv6addr|Filesystem|drbd|nfsserver|VirtualDomain|nginx|apache|mysql|mariadb|galera|redis|PostgreSQL|pgsql|pgsqlms)$/;
+  /^(?:IPaddr2?|IPv6addr|Filesystem|drbd|nfsserver|exportfs|VirtualDomain|nginx|apache|mysql|mariadb|galera|redis|PostgreSQL|pgsql|pgsqlms)$/;
 
 const isInspected = ({ agent }: ResourceStatus): boolean =>
   agent !== undefined && (agent.standard !== 'ocf' || INSPECTED_AGENTS.test(agent.type));
@@ -122,11 +127,14 @@ export function listInspections(
   };
 
   const unprobed = listByDiscovery(after, /never|exclusive/);
+  const needsLayout = added.some(([, service]) => readServiceAddress(after, service) === undefined);
+  const questions = needsLayout ? { layout: describeLayout(after) } : {};
   return listHostNodes(after)
     .map(node => ({
       node: node.name,
       isRemote: node.kind !== 'cluster',
       isDown: isDown(node),
+      questions,
       // A node that neither runs nor probes a resource can have its own use for that unit or folder.
       candidates: added
         .filter(([, service]) => needsInspection(after, node, service))
@@ -134,4 +142,30 @@ export function listInspections(
         .filter(({ id, mayRunHere }) => mayRunHere || !unprobed.includes(id)),
     }))
     .filter(({ candidates }) => candidates.length > 0);
+}
+
+/** Asks each online host about the units that it may run. */
+export function addMoves(
+  changed: ScheduleInput,
+  inspections: readonly Inspection[],
+  moves: Moves | undefined,
+): readonly Inspection[] {
+  if (moves === undefined) return inspections;
+
+  const status = readClusterStatus(changed);
+  return listHostNodes(status).flatMap(node => {
+    const inspection = inspections.find(other => other.node === node.name);
+    const movers = moves.movers.filter(({ id }) => !findBarredPrimitives(status).get(node)?.has(id));
+    if (!node.online || movers.length === 0) return inspection ?? [];
+
+    const { candidates = [], questions } = inspection ?? {};
+    const isRemote = node.kind !== 'cluster';
+    return {
+      node: node.name,
+      isRemote,
+      isDown: false,
+      candidates,
+      questions: { ...questions, moves: { ...moves, movers } },
+    };
+  });
 }

@@ -10,7 +10,7 @@ import {
 } from '../../client/apply.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { type Caller, mayUseSecrets, readWholeState, requireWriteAccess } from '../access.ts';
-import { checkWrite, inspectChange, recordCommit, requireToken, requireValidPlan } from '../commit.ts';
+import { checkWrite, listHostFindings, recordCommit, requireToken, requireValidPlan } from '../commit.ts';
 import { ApiError } from '../errors.ts';
 import { createWebClient } from '../procedure-client.ts';
 import { defineRoute } from './route.ts';
@@ -72,7 +72,7 @@ async function applyText(
     requireValidPlan(prepared.plan);
     if (mayUseSecrets(caller)) checkWrite(caller, prepared.write);
     requireToken(prepared.plan, options.token);
-    return { ...prepared, inspect: () => inspectChange(caller, agents) };
+    return { ...prepared, inspect: () => listHostFindings(caller, agents) };
   };
   const allowed = RISK_KINDS.filter(kind => options.allow?.split(',').includes(kind));
   const { failure, ...outcome } = await applyFile(createWebClient(caller), { prepare, allowed, isCheck });

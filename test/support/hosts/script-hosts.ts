@@ -75,6 +75,18 @@ export function createHosts(context, { shell = '', states = ['loaded', 'loaded']
 export const enable = (unit, target = 'multi-user', folder = '/etc/systemd/system') => ({
   [`${folder}/${target}.target.wants/${unit}`]: '->unit',
 });
+
+/** A systemd that shows these units, each only for its name or a pattern. Semicolons separate the properties. */
+export function withUnits(units: Readonly<Record<string, string>>) {
+  const blocks = Object.entries(units).map(([id, properties]) => {
+    const lines = [`Id=${id}`, ...properties.split('; '), ''].map(
+      line => `'${line.replace('=/dev', `='"$root"'/dev`)}'`,
+    );
+    return `case $name in '${id}' | '*.${id.replace(/.*\./, '')}') printf '%s\\n' ${lines.join(' ')} ;; esac`;
+  });
+  return { shell: `systemctl() { for name; do\n${blocks.join('\n')}\ndone; }` };
+}
+
 export const SHOP = 'primitive shop systemd:shop';
 export const ENABLED = enable('shop.service');
 export const FILES = 'primitive files Filesystem device=/dev/sdb directory=/srv/data';

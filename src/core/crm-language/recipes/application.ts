@@ -15,7 +15,7 @@ import {
 
 /** The unit has no `self-heal` by default: only its owner can judge whether a start harms a repair of its data. */
 const formatApplication = (members: string): string => `${OWN_ADDRESS}
-primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} \\
+primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} storage={storage} \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=30s
 group {id} ${members}
 ${formatCarrierWatch({ id: '{id}-carrier', resource: '{id}' })}`;
@@ -27,7 +27,7 @@ const NO_HEALING_WITH_DATA: InherentCondition = {
 
 const LOCAL_FILES_STAY: InherentCondition = {
   text: 'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name that disk among the settings of the recipe.',
-  reason: 'Only you know whether the program keeps data in files.',
+  reason: 'Only you know whether a unit without StateDirectory= keeps data in files.',
 };
 
 export const APPLICATION: Recipe = {
@@ -36,7 +36,7 @@ export const APPLICATION: Recipe = {
   category: 'Basic',
   summary: 'your own systemd unit with an address, and optionally a file system',
   conditions: [
-    ...check('boot-start', 'taken-unit', 'healed-data'),
+    ...check('boot-start', 'left-files', 'taken-unit', 'healed-data'),
     ...ADDRESS_CHECKS,
     ...DISK_CHECKS,
     NO_HEALING_WITH_DATA,
@@ -48,6 +48,11 @@ export const APPLICATION: Recipe = {
     ...ADDRESS,
     nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
     ...DISK,
+    storage: optional(
+      types.EXTERNAL_STORAGE,
+      'Files need not follow',
+      'external: no files must follow the application, as if all nodes see them on a filer',
+    ),
     'self-heal': {
       ...optional(
         types.BOOLEAN,

@@ -22,15 +22,11 @@ export const NFS_SERVER: Recipe = {
   category: 'Server',
   summary: 'an NFS server with an exported folder and an address',
   conditions: [
-    ...check('boot-start', 'nfs-leftover'),
+    ...check('boot-start', 'nfs-leftover', 'other-export'),
     ...ADDRESS_CHECKS,
     {
       text: 'Without storage, each node exports its own folder.',
       reason: 'Only you know whether all nodes have the same files there.',
-    },
-    {
-      text: 'Keep the folder out of /etc/exports.',
-      reason: 'The NFS server reads that file itself, and also admits the clients that it names.',
     },
     {
       text: 'Clients must mount with NFS 4 and the option hard, and reach a new server within 90 s of its start.',

@@ -59,6 +59,12 @@ export const BOOLEAN: ParameterType = {
   read: text => parseBoolean(text)?.toString(),
 };
 
+export const EXTERNAL_STORAGE: ParameterType = {
+  expected: 'the word external',
+  example: 'external',
+  read: matching(/^external$/),
+};
+
 export const COUNT: ParameterType = {
   expected: 'a whole number above 0',
   example: '3',

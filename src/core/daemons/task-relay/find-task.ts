@@ -11,11 +11,12 @@ export function findTask(
     task: kind,
     resource: id,
     candidates = [],
+    questions,
     ports = [],
   }: Extract<TaskMessage, { readonly kind: 'request' }>,
 ): NodeTask | string {
   if (kind === 'check') return { kind };
-  if (kind === 'inspect') return { kind, candidates };
+  if (kind === 'inspect') return { kind, candidates, ...(questions && { questions }) };
   if (kind === 'connect') {
     const address = findAddress(cib, id);
     return address === undefined ? `${id} is no configured address` : { kind, address, ports };

@@ -1,6 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
+import { encodeTaskAnswer } from '../core/messages/node-tasks.ts';
+
+/** Simulated hosts run no agents. These reject each call without the parameter `word`, and give each unit 300 s. Returns the requests. */
+function answerInspections(context, { cluster }) {
+  const request = cluster.request.bind(cluster);
+  const inspections = [];
+  context.mock.method(cluster, 'request', async (body, user) => {
+    if (body.kind !== 'inspect') return request(body, user);
+    inspections.push(body);
+    const { validations = [], units = [] } = body.questions.tests ?? {};
+    const results = validations
+      .filter(({ call }) => !call.parameters.some(({ name }) => name === 'word'))
+      .map(({ id }) => ({ resource: id, kind: 'rejection', text: 'no word' }));
+    const limits = units.map(type => ({ type, start: 90, stop: 300, stopSteps: 1, killsProcesses: true }));
+    return {
+      ok: true,
+      output: encodeTaskAnswer({ kind: 'inspected', harms: [], tests: { limits, results } }),
+    };
+  });
+  return inspections;
+}
 
 test('a plan and a commit have the warnings of the shell about agents, parameters and meta attributes', async context => {
   const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));
@@ -56,7 +77,11 @@ test('the API refuses a known harm and changes nothing, unless the commit is for
 });
 
 test('parameters that the agent of a running service rejects are a risk', async context => {
-  const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));
+  const { call, services } = await startServer(
+    context,
+    startCluster('primitive db ocf:test:Echo params word=x'),
+  );
+  answerInspections(context, services);
   const { body } = await call('POST plan', { body: { update: 'primitive db ocf:test:Echo params wort=x' } });
   assert.match(body.risks[0].message, /^db is running, .* rejects the new parameters:\nno word$/);
 });
@@ -85,33 +110,35 @@ test('no agent runs for the plan of a user without write access to resources', a
   const { body: token } = await call('POST tokens', {
     body: { name: 'script', role: 'operate', expires: '2100-01-01T00:00:00Z' },
   });
-  const { mock } = context.mock.method(services.agents, 'validate');
+  const inspections = answerInspections(context, services);
   const body = { update: 'primitive db ocf:test:Echo params wort=x' };
   assert.equal(
     (await call('POST plan', { body, headers: { Authorization: `Bearer ${token.secret}` } })).status,
     200,
   );
-  assert.equal(mock.callCount(), 0);
+  assert.equal(inspections.length, 0);
   await call('POST plan', { body });
-  assert.ok(mock.callCount() > 0);
+  assert.ok(inspections.length > 0);
 });
 
-test('the API refuses a file whose new route is rejected, but runs no agent that may need root', async context => {
+test('the API refuses a file whose new route is rejected', async context => {
   const { call, services } = await startServer(context);
-  context.mock.method(services.agents, 'list', async () => ['ocf:test:Echo', 'ocf:heartbeat:Route']);
+  answerInspections(context, services);
   const route = 'primitive net ocf:heartbeat:Route params device=eht0';
-  const { body } = await call('POST apply', { body: `${route}\nprimitive echo ocf:test:Echo params wort=x` });
+  const { body } = await call('POST apply', { body: `${route}\nprimitive echo ocf:test:Echo params word=x` });
   assert.equal(body.code, 'risk');
   assert.deepEqual(
     body.problems.map(({ object }) => object),
     ['net'],
   );
-  const elsewhere = await call('POST apply?plan', { body: `${route}\nlocation l net -inf: pannier` });
-  assert.deepEqual(elsewhere.body.refused, []);
 });
 
 test("a plan names a stop timeout below the unit's limit, and the advice for that unit has enough", async context => {
-  const { call } = await startServer(context);
+  const { call, services } = await startServer(
+    context,
+    startCluster('property cluster-infrastructure=corosync'),
+  );
+  answerInspections(context, services);
   const listRisks = async (operations: string): Promise<string> => {
     const { body } = await call('POST plan', {
       body: { update: `primitive a systemd:echo@a ${operations}` },

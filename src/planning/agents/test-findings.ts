@@ -1,0 +1,126 @@
+/** Turns the results of the hosts' tests into findings. */
+
+import { compareNames } from '../../core/base/text.ts';
+import { compareFacts, describeObstacle } from '../../core/health/host-facts.ts';
+import { decodeLimits, type TestResult, type TestResults } from '../../core/messages/inspection.ts';
+import { createFinding, type Finding } from '../risks/finding.ts';
+import type { AgentChanges } from './changed-agents.ts';
+import type { ChangedPrimitive } from './changed-primitives.ts';
+import { type HostLimits, judgeStop } from './short-stops.ts';
+
+export interface TestedHost extends TestResults {
+  readonly node: string;
+  /** The host of the command, in the place of a node that has not answered. It can lack a file of that node. */
+  readonly isStandIn?: boolean;
+}
+
+/** A sentence about a node. */
+interface Line {
+  readonly node: string;
+  readonly text: string;
+}
+
+/** The nodes with the same sentence share a finding. */
+export const mergeLines = <Entry extends Line>(
+  lines: readonly Entry[],
+): readonly (Entry & { readonly nodes: string })[] =>
+  [...Map.groupBy(lines, ({ text }) => text).values()].flatMap(same => {
+    const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNames).join(', ');
+    return same.slice(0, 1).map(first => ({ ...first, nodes }));
+  });
+
+export const listLimits = (hosts: readonly TestedHost[], unit: string): readonly HostLimits[] =>
+  hosts.flatMap(({ node, limits }) =>
+    limits.filter(({ type }) => type === unit).map(entry => ({ host: node, limits: decodeLimits(entry) })),
+  );
+
+type NodeResult = TestResult & Omit<TestedHost, keyof TestResults>;
+
+function describeRejection(
+  { old }: ChangedPrimitive,
+  { resource, text, node, isStandIn }: NodeResult,
+): Finding {
+  const agent = isStandIn ? 'its agent' : `on ${node}, its agent`;
+  const danger =
+    old === undefined
+      ? `is new, and may fail to start and to stop, which gets its node fenced: ${agent} rejects the parameters`
+      : `is running, and may not start again: ${agent} rejects the new parameters`;
+  const cause = isStandIn ? 'doubted-parameters' : 'rejected-parameters';
+  return createFinding(cause, { object: resource, message: `${resource} ${danger}:\n${text}` });
+}
+
+function describeBrokenAgent({ resource, node, text }: NodeResult): Finding {
+  const message = `${resource} may fail its probe and its stop on ${node}, which gets that node fenced: ${text}`;
+  return createFinding('broken-agent', { object: resource, message });
+}
+
+function compareOwners(owners: readonly NodeResult[]): readonly Line[] {
+  const toChecked = ({ node, name = '', text }: NodeResult) => ({
+    name: node,
+    facts: [{ kind: 'owner', name, value: text } as const],
+    check: { time: 0 },
+  });
+  return owners.flatMap(owner =>
+    compareFacts(owner.resource, toChecked(owner), toChecked(owners[0] ?? owner)).map(({ text }) => ({
+      node: owner.node,
+      text,
+    })),
+  );
+}
+
+function judgePrimitive(
+  change: ChangedPrimitive,
+  results: readonly NodeResult[],
+  mayRunOn: (node: string) => boolean,
+): { readonly findings: readonly Finding[]; readonly warnings: readonly Line[] } {
+  const { id, agent } = change.primitive;
+  const select = (kind: TestResult['kind']) => results.filter(result => result.kind === kind);
+
+  // An agent without metadata can work, so that failure counts only beside a host on which it prints them.
+  const broken = [...select('broken-agent'), ...(select('metadata').length > 0 ? select('no-metadata') : [])];
+  // The probe of a fence device does not run its agent, and a probe counts the service of a missing agent as stopped.
+  const [fatal, harmless] = agent.standard === 'stonith' ? [[], broken] : [broken, []];
+  const obstacles = [...select('missing-agent'), ...harmless].filter(({ node }) => mayRunOn(node));
+  const unfinished = select('unfinished').filter(({ isStandIn }) => !isStandIn);
+
+  return {
+    findings: [
+      ...fatal.map(describeBrokenAgent),
+      ...select('rejection').map(result => describeRejection(change, result)),
+    ],
+    warnings: [
+      ...select('warning'),
+      ...compareOwners(select('owner')),
+      ...obstacles.map(({ node, text }) => ({ node, text: describeObstacle(id, text).text })),
+      ...unfinished.map(({ node }) => ({
+        node,
+        text: `the test of ${id} has no result in time, so its start may still fail`,
+      })),
+    ],
+  };
+}
+
+export function judgeTests(
+  { primitives, stops, tests }: AgentChanges,
+  hosts: readonly TestedHost[],
+): readonly Finding[] {
+  const results = Map.groupBy(
+    hosts.flatMap(({ results, limits: _, ...host }) => results.map(result => ({ ...result, ...host }))),
+    ({ resource }) => resource,
+  );
+  const judgements = primitives.map(change => {
+    const { id } = change.primitive;
+    const mayRunOn = (name: string): boolean =>
+      tests.find(({ node }) => node === name)?.tests.services.find(service => service.id === id)
+        ?.mayRunHere === true;
+    return judgePrimitive(change, results.get(id) ?? [], mayRunOn);
+  });
+
+  return [
+    ...judgements.flatMap(({ findings }) => findings),
+    ...stops.flatMap(stop => judgeStop(stop, listLimits(hosts, stop.unit))),
+    ...mergeLines(judgements.flatMap(({ warnings }) => warnings)).map(({ nodes, text }) =>
+      createFinding('doubtful-setting', { object: nodes, message: text }),
+    ),
+  ];
+}
