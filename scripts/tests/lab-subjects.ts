@@ -19,6 +19,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   exerciser: 6.5,
   'failed-stops': 1.5,
   'failed-volumes': 5,
+  'held-disks': 3,
   'fence-agents': 0.5,
   'fencing-health': 0.5,
   'fencing-manual': 2.5,
@@ -121,6 +122,10 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/crmsh', 'first-cluster agents-manual git'],
   ['src/host/agents src/system/systemd', 'systemd dying-units secrets resource-log'],
   ['src/core/daemons/executor/verify-writes.ts src/host/watch/write-tests.ts', 'failed-volumes'],
+  [
+    'src/host/watch/service-disks.ts src/host/watch/disk-release.ts src/host/watch/disk-holders.ts src/host/watch/holder-stops.ts src/host/watch/holder-control.ts src/host/watch/frozen-volume.ts src/host/watch/mount-table.ts',
+    'held-disks',
+  ],
   ['src/host/watch src/host/process', 'verified-stops executor-options'],
   ['src/host src/programs src/system', 'broken-host restarts upgrade'],
   ['agents/ocf/pacemaker/gate', 'gate'],

@@ -51,7 +51,7 @@ export class PacemakerExecd {
   readonly #alerts: AlertRunner;
   readonly #parts: ServiceParts;
   readonly #resets: ConnectionReset;
-  readonly #writeTests = new WriteTests();
+  readonly #writeTests: WriteTests;
   readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') void this.#certificates.check();
@@ -94,6 +94,7 @@ export class PacemakerExecd {
           effect,
           create => this.#parts.runAgent(effect, create),
           async () => {
+            await this.#parts.beforeAgent(effect);
             await thawBeforeStop(effect, log);
             await this.#resets.beforeAgent(effect);
           },
@@ -160,6 +161,7 @@ export class PacemakerExecd {
     };
     const post = (event: ExecutorEvent) => this.#loop.post(event);
     this.#parts = new ServiceParts(services);
+    this.#writeTests = new WriteTests(this.#parts.records);
     this.#services = new ServiceWatch({ ...services, parts: this.#parts, hint: passHint ?? post });
     this.#resets = new ConnectionReset(services);
     this.#agents = agents(event => {

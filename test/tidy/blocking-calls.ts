@@ -39,7 +39,7 @@ export const NEVER_BLOCKED: Declarations = {
   'host/service/host-reset.ts': '*',
   'host/process/oom-score.ts': '*',
   'host/watch/host-changes.ts': 'watchMounts',
-  'host/watch/host-objects.ts': 'readMounts',
+  'host/watch/mount-table.ts': 'readMountTable',
   'system/process-table.ts': '*',
   'system/restart-mark.ts': '*',
 

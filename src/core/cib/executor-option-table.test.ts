@@ -131,3 +131,27 @@ test('an address has verify-stop, unless it sets or inherits false', () => {
   assert.equal(read(address('own', off)).table, EMPTY_OPTION_TABLE);
   assert.equal(read(address('inherited'), off).table, EMPTY_OPTION_TABLE);
 });
+
+const ofType = (type, content = '') => primitive(type, content).replace('Dummy', type);
+
+test('a file system and a database have verify-stop, unless they set or inherit false', () => {
+  assert.deepEqual(read(ofType('mysql') + ofType('Filesystem') + ofType('apache')).table, {
+    mysql: { verifiesStop: true },
+    Filesystem: { verifiesStop: true, watchesWrites: true },
+  });
+  assert.deepEqual(read(ofType('redis') + ofType('Filesystem'), meta({ 'verify-stop': 'false' })).table, {
+    Filesystem: { watchesWrites: true },
+  });
+});
+
+test('any value of verify-writes replaces its default', () => {
+  const readOptions = value => read(ofType('Filesystem', meta({ 'verify-writes': value }))).table.Filesystem;
+  assert.deepEqual(readOptions('true'), { verifiesStop: true, verifiesWrites: true });
+  assert.deepEqual(readOptions('false'), { verifiesStop: true });
+});
+
+test('beside a file system, the table marks the unmanaged resources', () => {
+  const repair = primitive('repair', meta({ maintenance: 'true' }));
+  assert.deepEqual(read(repair + ofType('Filesystem')).table.repair, { isUnmanaged: true });
+  assert.equal(read(repair + ofType('mysql')).table.repair, undefined);
+});

@@ -10,8 +10,10 @@ import {
   formatBundleKey,
   hasDefaultOption,
   isAnyOptionOn,
+  isManaged,
   readExecutorOptions,
 } from '../model/executor-options.ts';
+import { isFilesystemAgent } from '../model/mount-parameters.ts';
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
@@ -43,19 +45,28 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
   if (![...outermost, ...tops].some(hasOption)) return { table: EMPTY_OPTION_TABLE, nextChange: undefined };
   const ids = idIndexOf(cib);
   const options = new Map<string, ExecutorOptions>();
+  const unmanaged: string[] = [];
+  let hasFileSystem = false;
   let nextChange: Instant | undefined;
-  const read = (xml: XmlElement, ancestors: readonly XmlElement[]): ExecutorOptions => {
+  const read = (key: string, xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     const resource = readResourceMeta(xml, ancestors, { ids, time });
     nextChange = earliest(nextChange, resource.nextChange);
     const { meta, ownMeta, agent } = resource;
-    return readExecutorOptions(meta, xml.name === 'primitive' ? { ownMeta, agent } : {});
+    options.set(key, readExecutorOptions(meta, xml.name === 'primitive' ? { ownMeta, agent } : {}));
+    if (!isManaged(meta)) unmanaged.push(key);
+    hasFileSystem ||= agent !== undefined && isFilesystemAgent(agent);
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
-    if (xml.name === 'primitive') options.set(idOf(xml) ?? '', read(xml, ancestors));
-    if (xml.name === 'bundle') options.set(formatBundleKey(idOf(xml)), read(xml, ancestors));
+    if (xml.name === 'primitive') read(idOf(xml) ?? '', xml, ancestors);
+    if (xml.name === 'bundle') read(formatBundleKey(idOf(xml)), xml, ancestors);
     if (PARENTS.has(xml.name)) for (const part of xml.children) visit(part, [xml, ...ancestors]);
   };
   for (const top of tops) visit(top, outermost);
+
+  // The stop of a file system ends the containers that keep its disk, but no unmanaged one.
+  if (hasFileSystem)
+    for (const key of unmanaged) options.set(key, { ...options.get(key), isUnmanaged: true });
+
   // Without an entry, a primitive that is named like a part of a bundle would get the options of that bundle.
   const entries = [...options].filter(
     ([id, value]) => isAnyOptionOn(value) || options.has(formatBundleKey(findBundleId(id))),

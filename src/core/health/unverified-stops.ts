@@ -1,5 +1,5 @@
 /** `verify-stop` protects nothing if the executor cannot find the service. Its last result has that as its reason. */
-import { NO_PARTS_REASON, readExecutorOptions } from '../model/executor-options.ts';
+import { holdsData, NO_PARTS_REASON, readExecutorOptions } from '../model/executor-options.ts';
 import { isLastFailure } from '../operation-history/operation-record.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -15,9 +15,12 @@ export function findLastReason(
   return records.sort((left, right) => left.call - right.call).at(-1)?.exitReason;
 }
 
+/** The default of an address gets no note: it does not cover one in another namespace, for example. */
+const isVerified = ({ meta, agent }: ResourceStatus): boolean =>
+  readExecutorOptions(meta, agent && holdsData(agent) ? { agent } : {}).verifiesStop === true;
+
 const isUnverified = (status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
-  findLastReason(status, resource, node) === NO_PARTS_REASON &&
-  readExecutorOptions(resource.meta).verifiesStop === true;
+  findLastReason(status, resource, node) === NO_PARTS_REASON && isVerified(resource);
 
 export const findUnverifiedStops = (status: ClusterStatus) =>
   status.nodes.flatMap(node =>

@@ -1,4 +1,4 @@
-/** The test of `verify-writes` has met a fault that no new mount would cure. The last result of the file system has that as its reason. */
+/** The test of `verify-writes` has met a fault that no new mount would cure, or the mount has never taken writes. The last result of the file system has that as its reason. */
 import { readExecutorOptions, UNVERIFIED_WRITES_REASON } from '../model/executor-options.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -11,7 +11,8 @@ function findWriteFault(
   node: NodeStatus,
 ): readonly Finding[] {
   const { meta, agent } = resource;
-  if (!readExecutorOptions(meta, { agent }).verifiesWrites) return [];
+  const { verifiesWrites, watchesWrites } = readExecutorOptions(meta, { agent });
+  if (!verifiesWrites && !watchesWrites) return [];
 
   const reason = findLastReason(status, resource, node);
   if (!reason?.startsWith(UNVERIFIED_WRITES_REASON)) return [];
@@ -25,7 +26,7 @@ function findWriteFault(
       resources: [id],
       nodes: [node.name],
       text: `${id} on ${node.name} may take no writes: its test gets ${reason.slice(UNVERIFIED_WRITES_REASON.length)}`,
-      details: `The cluster restarts nothing for that. Look for a frozen or full volume, and at "journalctl -k" on ${node.name}.`,
+      details: `The cluster restarts nothing for that. Look for a frozen or full volume, and at "journalctl -k" on ${node.name}. If it is read-only on purpose, run "crm resource meta ${id} set verify-writes false".`,
     },
   ];
 }

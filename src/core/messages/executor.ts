@@ -83,6 +83,8 @@ function declareAction(object: typeof openRecord) {
     options: optional(OPTIONS),
     /** This is set only in `pacemaker-remoted`; see `RemoteAction`. */
     isFirstProbe: optional(TRUE),
+    /** Likewise. */
+    unmanaged: optional(list(ANY_TEXT)),
     /** Only in the record of an active resource: an operation that has started and not ended. */
     unfinished: optional(ANY_TEXT),
     /** Only in the record of an active resource: its `check-attribute`, while that is 1. */

@@ -104,6 +104,7 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   lrmd_rsc_start_delay: action.startDelay,
   ...(action.options && listActionFields(action.options)),
   lrmd_first_probe: action.isFirstProbe,
+  lrmd_unmanaged: action.unmanaged?.join(' '),
 });
 
 function readOptions(source: XmlElement): RemoteAction['options'] {
@@ -119,6 +120,7 @@ export const readAction = (source: XmlElement): RemoteAction => ({
     userData: readOptionalName(source, 'lrmd_rsc_userdata_str'),
     options: readOptions(source),
     isFirstProbe: readFlag(source, 'lrmd_first_probe'),
+    unmanaged: attribute(source, 'lrmd_unmanaged')?.split(' '),
   }),
   parameters: readParameters(source),
 });

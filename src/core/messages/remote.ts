@@ -40,6 +40,8 @@ export interface RemoteAction extends RemoteOperation {
   readonly options?: ExecutorOptions;
   /** Not in Pacemaker. The probe follows a cleanup or a new connection, so the resource is no longer known to be stopped. */
   readonly isFirstProbe?: true;
+  /** Not in Pacemaker. Only for the verified stop of a file system: the resources that must get no signal. */
+  readonly unmanaged?: readonly string[];
 }
 
 /** A channel is the connection of one tool on the remote node to a service of the cluster. */

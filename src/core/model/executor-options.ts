@@ -9,6 +9,7 @@ import { isTrue, parseBoolean } from './boolean.ts';
 import { isGateAgent } from './gate-agent.ts';
 import { parseIntervalOrZero } from './interval.ts';
 import { classifyAgent, isServiceAddress } from './known-agents.ts';
+import { isFilesystemAgent } from './mount-parameters.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
 import { readOption, type Settings } from './options/registry.ts';
 import { CHECK_OPTION_NAMES, findCheckMistake } from './url-check.ts';
@@ -26,6 +27,8 @@ interface OptionRow {
   readonly appliesTo?: (agent: Agent) => boolean;
   /** The flag is on for these agents, unless the resource sets or inherits `false`. */
   readonly isDefaultFor?: (agent: Agent) => boolean;
+  /** The row is the milder default of the row before it, so it is off if the attribute has any value. */
+  readonly onlyIfUnset?: true;
   /** The option ends the processes that a stop leaves, so it is off for a gate: its timer must outlive the stop. */
   readonly endsProcesses?: true;
   /** The XML attribute that carries a flag with each action, if the daemon of a remote node acts on that flag. */
@@ -40,6 +43,15 @@ const parseText = (text: string): string => text;
 const parseMilliseconds = (text: string): number | undefined => parseIntervalOrZero(text) || undefined;
 const parseRetries = (text: string): number | undefined =>
   Math.min(Number.parseInt(text, 10), MAX_MONITOR_RETRIES) || undefined;
+
+/** Their stop succeeds if it finds no pid file, as during a crash recovery. */
+const DATABASE_TYPES: readonly string[] = ['mysql', 'mariadb', 'galera', 'pgsql', 'redis'];
+
+/** A stop that leaves their mount or their server destroys data. */
+export const holdsData = (agent: Agent): boolean =>
+  agent.standard === 'ocf' &&
+  agent.provider === 'heartbeat' &&
+  (isFilesystemAgent(agent) || DATABASE_TYPES.includes(agent.type));
 
 const EXECUTOR_OPTIONS = {
   monitorsEarly: {
@@ -58,8 +70,8 @@ const EXECUTOR_OPTIONS = {
   verifiesStop: {
     name: 'verify-stop',
     parse: parseFlag,
-    // On a link that is down, the agents report a stop and leave the address. Two hosts would have it when the link returns.
-    isDefaultFor: isServiceAddress,
+    // On a link that is down, the agents of addresses report a stop and leave the address. Two hosts would have it when the link returns.
+    isDefaultFor: agent => isServiceAddress(agent) || holdsData(agent),
     endsProcesses: true,
     field: 'lrmd_verifies_stop',
   },
@@ -68,8 +80,18 @@ const EXECUTOR_OPTIONS = {
     parse: parseFlag,
     // An administrator may mount the volume read-only for a repair.
     needsManagement: true,
-    appliesTo: ({ type }) => type === 'Filesystem',
+    appliesTo: isFilesystemAgent,
     field: 'lrmd_verifies_writes',
+  },
+  /** See `executor/verify-writes.ts`. With the key above, an older executor would apply the strict rule. */
+  watchesWrites: {
+    name: 'verify-writes',
+    parse: parseFlag,
+    needsManagement: true,
+    appliesTo: isFilesystemAgent,
+    isDefaultFor: isFilesystemAgent,
+    onlyIfUnset: true,
+    field: 'lrmd_watches_writes',
   },
   resetsConnections: {
     name: 'reset-connections',
@@ -99,11 +121,14 @@ type OptionKey = keyof typeof EXECUTOR_OPTIONS;
 /** An option that is off is absent. */
 export type ExecutorOptions = {
   readonly [Key in OptionKey]?: NonNullable<ReturnType<(typeof EXECUTOR_OPTIONS)[Key]['parse']>>;
+} & {
+  /** Only in the table of a cluster that has a file system: see `executor/disk-spares.ts`. */
+  readonly isUnmanaged?: true;
 };
 
 const ROWS = Object.entries(EXECUTOR_OPTIONS) as readonly (readonly [OptionKey, OptionRow])[];
 
-export const EXECUTOR_OPTION_NAMES: readonly string[] = ROWS.map(([, { name }]) => name);
+export const EXECUTOR_OPTION_NAMES: readonly string[] = [...new Set(ROWS.map(([, { name }]) => name))];
 
 /** `findValue` must return a value of the type of the row. */
 export function collectOptions(findValue: (row: OptionRow, key: OptionKey) => unknown): ExecutorOptions {
@@ -151,16 +176,22 @@ function readCheckText(name: string, ownMeta: Settings | undefined): string | un
   return text !== undefined && findCheckMistake(name, text) === undefined ? text : undefined;
 }
 
+function canApply(row: OptionRow, meta: Settings, agent: Agent | undefined): boolean {
+  if (row.needsManagement && !isManaged(meta)) return false;
+  if (row.endsProcesses && isGateAgent(agent ?? {})) return false;
+  if (row.onlyIfUnset && parseBoolean(meta.get(row.name)) !== undefined) return false;
+  return row.appliesTo === undefined || (agent !== undefined && row.appliesTo(agent));
+}
+
 /** `meta` includes the inherited attributes. */
 export function readExecutorOptions(meta: Settings, { ownMeta, agent }: Primitive = {}): ExecutorOptions {
   const hasCheck = readCheckText('check-url', ownMeta) !== undefined;
 
-  return collectOptions(({ name, parse, needsManagement, appliesTo, isDefaultFor, endsProcesses }) => {
+  return collectOptions(row => {
+    const { name, parse, isDefaultFor } = row;
     const isCheckOption = CHECK_OPTION_NAMES.includes(name);
     if (isCheckOption && !hasCheck) return undefined;
-    if (needsManagement && !isManaged(meta)) return undefined;
-    if (appliesTo !== undefined && (agent === undefined || !appliesTo(agent))) return undefined;
-    if (endsProcesses && isGateAgent(agent ?? {})) return undefined;
+    if (!canApply(row, meta, agent)) return undefined;
     if (agent !== undefined && isDefaultFor?.(agent))
       return (parseBoolean(meta.get(name)) ?? true) || undefined;
 

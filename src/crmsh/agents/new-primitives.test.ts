@@ -132,12 +132,11 @@ for (const [title, lines, expected] of [
     ['primitive a IPaddr2 meta reset-connections=false'],
     ['meta reset-connections=false', MONITOR],
   ],
-  ['follows rsc_defaults', ['rsc_defaults verify-stop=false', 'primitive a Filesystem'], [MONITOR]],
-  ['verifies the stop of a file system', ['primitive a Filesystem'], ['meta verify-stop=true', MONITOR]],
+  ['follows rsc_defaults', ['rsc_defaults reset-connections=false', 'primitive a IPaddr2'], [MONITOR]],
   [
-    'verifies the stop of a database',
-    ['primitive a galera meta priority=1'],
-    ['meta priority=1 verify-stop=true', MONITOR],
+    'adds to the typed meta attributes',
+    ['primitive a IPaddr2 meta priority=1'],
+    ['meta priority=1 reset-connections=true', MONITOR],
   ],
   [
     'writes no rmtab into an export',

@@ -5,8 +5,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { ExecutorEffect } from '../../core/daemons/contract.ts';
+import { isBindMount, isFilesystemAgent } from '../../core/model/mount-parameters.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import type { Log } from '../log.ts';
+import type { RecordedDisk } from './service-records.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 
@@ -25,13 +27,40 @@ async function thaw(directory: string): Promise<void> {
 
 /** Runs before each action. Resolves when the agent may begin, and never rejects. */
 export async function thawBeforeStop({ action, agent, parameters }: Spawn, log: Log): Promise<void> {
-  const { directory, options = '' } = parameters;
-  // The end of a bind mount leaves its volume mounted.
-  const endsVolume = action === 'stop' && agent.type === 'Filesystem' && !/\br?bind\b/.test(options);
+  const { directory } = parameters;
+  const endsVolume = action === 'stop' && isFilesystemAgent(agent) && !isBindMount(parameters);
   if (directory === undefined || !endsVolume) return;
 
   const thawing = thaw(directory).then(
     () => log.write('warning', `${directory} was frozen, and is thawed for its stop`),
+    () => undefined,
+  );
+  await waitAtMost(thawing, MAX_WAIT_MS);
+}
+
+/**
+ * For a freeze after `thawBeforeStop`, while the agent was ending the users of the folder. A new mount gets the file system that the
+ * kernel has kept. Its namespace ends with the command, so no program of the host sees it. Never rejects.
+ */
+export async function thawUnmounted(disk: RecordedDisk, log: Log['write']): Promise<void> {
+  const { type, options, source, mountPoint } = disk;
+  if (!LOCAL_TYPES.split(',').includes(type)) return;
+
+  const script = 'mount -t "$1" -o "$2" "$3" "$4" && fsfreeze --unfreeze "$4"';
+  const words = [
+    '--mount',
+    '--propagation=slave',
+    'sh',
+    '-c',
+    script,
+    'sh',
+    type,
+    options,
+    source,
+    mountPoint,
+  ];
+  const thawing = run('unshare', words, { timeout: MAX_WAIT_MS }).then(
+    () => log('warning', `has thawed ${source}, which was frozen at its unmount`),
     () => undefined,
   );
   await waitAtMost(thawing, MAX_WAIT_MS);

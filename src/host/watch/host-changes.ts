@@ -2,7 +2,8 @@
 import { openSync } from 'node:fs';
 import { linuxNumbers } from '../process/linux-numbers.ts';
 import { watchEdges } from './descriptor-watch.ts';
-import { type HostObject, MOUNTS, type Network, readMounts, readNetwork } from './host-objects.ts';
+import { type HostObject, type Network, readMounts, readNetwork } from './host-objects.ts';
+import { MOUNTS } from './mount-table.ts';
 import { openNetlink, readMessages } from './netlink.ts';
 
 /** Reports the whole state, now and after each notification. So a lost notification does no harm. */

@@ -1,15 +1,14 @@
 /** The addresses and mounts of the host, and which of them the parameters of a resource name. No disk is accessed. */
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { normalize } from 'node:path';
 import koffi from 'koffi';
 import type { Service } from '../../core/daemons/contract.ts';
+import { isFilesystemAgent } from '../../core/model/mount-parameters.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { normalizeAddress } from '../../system/normalize-address.ts';
 import { libc } from '../process/libc.ts';
 import { linuxNumbers } from '../process/linux-numbers.ts';
-
-export const MOUNTS = '/proc/self/mountinfo';
+import { readMountTable } from './mount-table.ts';
 
 export interface HostObject {
   /** Identifies it, also in records: `address 10.0.0.1 on eth0`, `mount /srv`. */
@@ -85,26 +84,14 @@ const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
 export const listPeers = (all: readonly HostObject[], address: HostObject): readonly HostObject[] =>
   all.filter(peer => peer.link === address.link && peer.name !== address.name && isInNetwork(address, peer));
 
-const splitFields = (text = ''): readonly string[] =>
-  text
-    .split(' ')
-    .map(field => field.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8))));
-
-export function readMounts(): readonly HostObject[] {
-  const lines = readFileSync(MOUNTS, 'utf8').trimEnd().split('\n');
-  return lines.map(line => {
-    const [head, tail] = line.split(' - ');
-    const name = splitFields(head)[4] ?? '';
-    const [type, source = ''] = splitFields(tail);
-    return {
-      key: `mount ${name}`,
-      name,
-      // A word such as `tmpfs` is no device.
-      ...(source.includes('/') && { device: source }),
-      ...(type === 'autofs' && { isAutofs: true }),
-    };
-  });
-}
+export const readMounts = (): readonly HostObject[] =>
+  readMountTable().map(({ mountPoint: name, type, source }) => ({
+    key: `mount ${name}`,
+    name,
+    // A word such as `tmpfs` is no device.
+    ...(source.includes('/') && { device: source }),
+    ...(type === 'autofs' && { isAutofs: true }),
+  }));
 
 /** The values of a resource in the spelling of the kernel: `10.0.0.1/24` and `/srv//data/` name `10.0.0.1` and `/srv/data`. */
 export function listNamedThings(parameters: Service['parameters']): ReadonlySet<string> {
@@ -153,7 +140,7 @@ export const isAddressInUse = (service: Service): boolean =>
 
 /** The service is an address or a mount. A process that its agent leaves, such as `rpc.statd`, is no part of it. */
 export const isObjectAgent = (service: Service): boolean =>
-  isAddressAgent(service) || service.agent.type === 'Filesystem';
+  isAddressAgent(service) || isFilesystemAgent(service.agent);
 
 /** The address or the mount point in the parameters of the usual agents, in the spelling of the kernel. */
 export const readManagedName = ({ parameters: { ip, ipv6addr, directory } }: Service): string =>

@@ -4,15 +4,19 @@ import type { EffectId, ExecutorEffect, Service } from '../../core/daemons/contr
 import { REGULAR_STATUSES } from '../../core/daemons/executor/outcome.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
 import { KILL_TIMEOUT } from '../../core/model/executor-options.ts';
+import { isFilesystemAgent } from '../../core/model/mount-parameters.ts';
+import { OCF } from '../../core/model/operation-status.ts';
 import { describeNeedOfLinux, platform } from '../../system/platform/platform.ts';
 import type { ProcessEntry } from '../../system/process-table.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
+import { HolderControl } from './holder-control.ts';
 import { isAddressAgent, isAddressInUse, isObjectAgent } from './host-objects.ts';
 import { deleteAddresses } from './left-addresses.ts';
 import { waitUntilSettled } from './pid-files.ts';
 import { describeProcess, readUptimeTicks } from './process-handle.ts';
 import { withMark } from './process-mark.ts';
+import { ServiceDisks } from './service-disks.ts';
 import { ServiceObjects } from './service-objects.ts';
 import { ServiceProcesses, type Start } from './service-processes.ts';
 import { ServiceRecords } from './service-records.ts';
@@ -22,6 +26,13 @@ import { type Remains, VerifiedStop } from './verified-stop.ts';
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 
 type RunningAgent = Spawn & { readonly stop: VerifiedStop | undefined };
+
+type Listing = Pick<Extract<AgentEvent, { readonly kind: 'exited' }>, 'awaited' | 'killed' | 'holdsDisk'> & {
+  readonly parts: readonly string[];
+};
+
+/** The result of a stop that has left its disk must arrive before the timeout, which would not name the disk. */
+const RESULT_RESERVE_MS = 500;
 
 export interface ServicePartsOptions {
   /** The name of the systemd unit, if the agent is one. */
@@ -41,10 +52,14 @@ const isProbe = ({ action, parameters }: Spawn): boolean =>
   action === 'monitor' && !(Number(parameters.CRM_meta_interval) > 0);
 
 export class ServiceParts {
+  readonly records: ServiceRecords;
   readonly processes: ServiceProcesses;
   readonly units = new ServiceUnits();
   readonly #options: ServicePartsOptions;
   readonly #objects: ServiceObjects;
+  readonly #disks: ServiceDisks;
+  /** The ends of the verified stops of file systems, on the clock of `performance`. */
+  readonly #diskDeadlines = new Map<EffectId, number>();
   readonly #agents = new Map<EffectId, RunningAgent>();
   readonly #addressProbes = new Map<EffectId, Service>();
   readonly #starts = new Map<EffectId, RunningStart>();
@@ -55,13 +70,27 @@ export class ServiceParts {
     const records = new ServiceRecords(options.recordFolder ?? options.stateFolder, message =>
       options.log('err', message),
     );
+    this.records = records;
     this.processes = new ServiceProcesses(options.stateFolder, records);
     this.#objects = new ServiceObjects(records);
+
+    const { units, processes } = this;
+    const control = new HolderControl({ units, processes, findUnit: options.findUnit });
+    this.#disks = new ServiceDisks(records, control, units);
   }
 
   /** Whether the result of an agent waits for the list of parts. */
   get isListing(): boolean {
     return this.#listings > 0;
+  }
+
+  /** Resolves when the agent may begin, and never rejects. */
+  async beforeAgent(agent: Spawn): Promise<void> {
+    const { effect, timeLeftMs } = agent;
+    if (!platform.isLinux || timeLeftMs === undefined || !isFilesystemAgent(agent.agent)) return;
+
+    this.#diskDeadlines.set(effect, performance.now() + timeLeftMs - RESULT_RESERVE_MS);
+    await this.#disks.recordBeforeStop(agent).catch(error => this.#warn(agent, error));
   }
 
   /** Surrounds the start of each agent. `create` must create its process before it returns. */
@@ -134,6 +163,8 @@ export class ServiceParts {
 
   #endAgent(event: AgentEvent): Promise<AgentEvent> | undefined {
     const [agent, start] = [this.#agents.get(event.effect), this.#starts.get(event.effect)];
+    const diskDeadline = this.#diskDeadlines.get(event.effect);
+    this.#diskDeadlines.delete(event.effect);
     this.#agents.delete(event.effect);
     this.#starts.delete(event.effect);
     agent?.stop?.endAgent();
@@ -151,12 +182,32 @@ export class ServiceParts {
       agent.stop !== undefined && isStopped
         ? agent.stop.endRemains().then(processes => this.#countListing(this.#describe(agent, processes)))
         : this.#countListing(Promise.resolve(recording).then(() => this.#list(agent, status)));
+    const addDisk = (parts: readonly string[]): Promise<Listing> =>
+      diskDeadline !== undefined && isStopped
+        ? this.#releaseDisk(agent, parts, diskDeadline)
+        : this.#countListing(this.#addDisk(agent, parts, status));
     return listing
-      .catch((error: Error) => [`parts that cannot be listed (${error.message})`])
-      .then(parts => {
-        if (isStopped && parts.length === 0) this.#recordStop(agent);
-        return { ...event, parts, ...agent.stop?.listDelays() };
+      .then(parts => (isFilesystemAgent(agent.agent) ? addDisk(parts) : { parts }))
+      .catch((error: Error) => ({ parts: [`parts that cannot be listed (${error.message})`] }))
+      .then(listed => {
+        if (isStopped && listed.parts.length === 0) this.#recordStop(agent);
+        return { ...event, ...listed, ...agent.stop?.listDelays() };
       });
+  }
+
+  /** While the mount is left, the stop is repeated first. */
+  async #releaseDisk(stop: Spawn, parts: readonly string[], deadline: number): Promise<Listing> {
+    return parts.length > 0 ? { parts } : this.#disks.release(stop, deadline, this.#logStopOf(stop));
+  }
+
+  async #addDisk(agent: Spawn, parts: readonly string[], status: number): Promise<Listing> {
+    const mount = await this.#disks.record(agent);
+    if (mount !== undefined) return { parts: [...new Set([...parts, `mount ${mount.mountPoint}`])] };
+
+    // A stop follows a recurring monitor that misses the mount, but none follows such a probe.
+    const reportsStopped = isProbe(agent) && status === OCF.notRunning;
+    const device = reportsStopped ? await this.#disks.findHeldDevice(agent) : undefined;
+    return device === undefined ? { parts } : { parts: [...parts, `disk ${device} in use`], holdsDisk: true };
   }
 
   #countListing<Value>(listing: Promise<Value>): Promise<Value> {
@@ -175,6 +226,7 @@ export class ServiceParts {
   #recordStop(service: Service): void {
     this.processes.recordStop(service.resource);
     this.#objects.recordStop(service);
+    this.#disks.recordStop(service);
   }
 
   async #findRemains({ agent, resource }: Service): Promise<Remains> {

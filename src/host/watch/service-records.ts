@@ -5,6 +5,11 @@ import { RecordFolder } from '../record-folder.ts';
 
 const OPEN = { isOpen: true };
 const PROCESSES = list(record({ pid: COUNT, startTime: TEXT, image: optional(TEXT) }, OPEN));
+/** The fields of its `Mount`. `further`: the other mount points of the disk on the host. */
+const DISK = record(
+  { number: TEXT, type: TEXT, source: TEXT, options: TEXT, mountPoint: TEXT, further: list(TEXT) },
+  OPEN,
+);
 const SERVICE = record(
   {
     processes: PROCESSES,
@@ -18,10 +23,15 @@ const SERVICE = record(
     objects: optional(list(TEXT)),
     /** The keys of the objects that a parameter names, but that the service has not added. */
     foreignObjects: optional(list(TEXT)),
+    /** The disk that a file system has had mounted, if any: see `service-disks.ts`. */
+    disks: optional(list(DISK)),
+    /** The mount that has passed the test of `verify-writes`, if any. */
+    writableMounts: optional(list(TEXT)),
   },
   OPEN,
 );
 
+export type RecordedDisk = TypeOf<typeof DISK>;
 type ServiceRecord = TypeOf<typeof SERVICE>;
 
 export class ServiceRecords {
@@ -52,8 +62,10 @@ export class ServiceRecords {
       foreign = [],
       objects = [],
       foreignObjects = [],
+      disks = [],
+      writableMounts = [],
     } = saved;
-    return { processes, borrowed, main, foreign, objects, foreignObjects };
+    return { processes, borrowed, main, foreign, objects, foreignObjects, disks, writableMounts };
   }
 
   listOthers(resource: string): readonly string[] {

@@ -9,6 +9,7 @@ import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { rejectOnAbort } from '../agents/systemd.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
 import { Unit } from '../agents/systemd-unit.ts';
+import type { UnitFacts } from './holder-stops.ts';
 import { hasUnitCrashed } from './process-end.ts';
 import { signalProcess, waitForKilled } from './process-handle.ts';
 import { listLeftMounts } from './unit-mounts.ts';
@@ -84,6 +85,26 @@ export class ServiceUnits {
     return this.#list(name, listLeftMounts).catch(ignoreUnloadedUnit);
   }
 
+  /** Returns nothing on a host without systemd. */
+  async readFacts(name: string): Promise<UnitFacts | undefined> {
+    const [facts] = await this.#list(name, readUnitFacts).catch(ignoreUnloadedUnit);
+    return facts;
+  }
+
+  /** Resolves when systemd has the job. From then on, it does not restart the unit. */
+  async requestStop(name: string): Promise<void> {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+
+    const signal = AbortSignal.timeout(QUERY_TIMEOUT_MS);
+    const call = { member: 'StopUnit', signature: 'ss', body: [name, 'replace'] };
+    const stopping = connection.use(() => connection.call(call, signal));
+    await rejectOnAbort(stopping, signal).catch((error: unknown) => {
+      // The unit has just ended, or has `RefuseManualStop=`. Then only signals are left.
+      if (!(error instanceof Refusal)) throw error;
+    });
+  }
+
   async #list<Item>(name: string, query: (unit: Unit) => Promise<readonly Item[]>): Promise<readonly Item[]> {
     const connection = this.#connection;
     if (connection === undefined) return [];
@@ -99,6 +120,20 @@ function ignoreUnloadedUnit(error: unknown): readonly never[] {
   throw error;
 }
 
+const leavesJobs = (killMode: unknown): boolean => killMode === 'process' || killMode === 'none';
+
+async function readUnitFacts(unit: Unit): Promise<readonly UnitFacts[]> {
+  const state = await unit.readState();
+  if (state === undefined) return [];
+
+  const [mainPid, restart, killMode] = await Promise.all([
+    unit.readNumber(state, 'Service.MainPID'),
+    unit.readProperty(state, 'Service.Restart'),
+    unit.readProperty(state, 'Service.KillMode'),
+  ]);
+  return [{ mainPid, restarts: restart !== 'no', runsJobs: leavesJobs(killMode) }];
+}
+
 interface UnitProcesses {
   readonly processes: readonly ProcessEntry[];
   /** Whether these are all of the control group. */
@@ -111,8 +146,7 @@ async function findOwnProcesses(unit: Unit): Promise<UnitProcesses> {
   const processes = members.flatMap(pid => readProcess(pid) ?? []);
   const state = processes.length > 0 && unit.name.endsWith('.service') ? await unit.readState() : undefined;
   const mode = state && (await unit.readProperty(state, 'Service.KillMode'));
-  if (state === undefined || (mode !== 'process' && mode !== 'none'))
-    return { processes, isWhole: processes.length > 0 };
+  if (state === undefined || !leavesJobs(mode)) return { processes, isWhole: processes.length > 0 };
   // Unlike `MainPID`, this still names a main process that the stop has left.
   const pids = [
     await unit.readProperty(state, 'Service.ExecMainPID'),

@@ -9,17 +9,31 @@ import { WriteTests } from './write-tests.ts';
 
 const OPTIONS = { skip: needsLinux };
 
-/** Resolves to the fault that the executor gets with the end of the agent. */
-async function runAction(tests, action, { directory = '/srv', status = 0, timeoutMs = 20 } = {}) {
-  tests.beginAction({ effect: 1, action, parameters: { directory }, testsWrites: { timeoutMs } });
-  const event = await new Promise(resolve => tests.passEvent({ kind: 'exited', effect: 1, status }, resolve));
-  return event.writeFault;
+const DISK = { id: '40', number: '8:16', type: 'ext4' };
+
+function createRecords() {
+  const saved = { writableMounts: [] };
+  return { get: () => saved, update: (_, change) => Object.assign(saved, change) };
 }
+
+/** Resolves to the event that the executor gets at the end of the agent. */
+function endAction(tests, action, { directory = '/srv', status = 0, timeoutMs = 20, onlyLocalDisk } = {}) {
+  tests.beginAction({
+    effect: 1,
+    action,
+    parameters: { directory },
+    testsWrites: { timeoutMs, onlyLocalDisk },
+  });
+  return new Promise(resolve => tests.passEvent({ kind: 'exited', effect: 1, status }, resolve));
+}
+
+const runAction = async (...call) => (await endAction(...call)).writeFault;
 
 /** `answers` has a function for each test that has begun. */
 function setUpStalledVolume() {
   const answers = [];
-  return { answers, tests: new WriteTests(() => new Promise(resolve => answers.push(resolve))) };
+  const host = { test: () => new Promise(resolve => answers.push(resolve)), findMount: async () => DISK };
+  return { answers, tests: new WriteTests(createRecords(), host) };
 }
 
 test('the test of a writable folder finds no fault, and leaves its times', OPTIONS, async context => {
@@ -27,13 +41,16 @@ test('the test of a writable folder finds no fault, and leaves its times', OPTIO
   context.after(() => rmSync(directory, { recursive: true }));
   const before = statSync(directory, { bigint: true });
 
-  assert.equal(await runAction(new WriteTests(), 'monitor', { directory, timeoutMs: 20_000 }), undefined);
+  assert.equal(
+    await runAction(new WriteTests(createRecords()), 'monitor', { directory, timeoutMs: 20_000 }),
+    undefined,
+  );
   assert.deepEqual(statSync(directory, { bigint: true }), before);
 });
 
 test("the fault is the name of the kernel's error", OPTIONS, async () => {
   const action = { directory: '/dev/null/folder', timeoutMs: 20_000 };
-  assert.equal(await runAction(new WriteTests(), 'monitor', action), 'ENOTDIR');
+  assert.equal(await runAction(new WriteTests(createRecords()), 'monitor', action), 'ENOTDIR');
 });
 
 test('a failed agent is followed by no test', OPTIONS, async () => {
@@ -63,4 +80,30 @@ test('a late error reaches the next monitor, but not the next mount', OPTIONS, a
   await runAction(tests, 'monitor');
   answers[1]({ fault: 'EIO' });
   assert.equal(await runAction(tests, 'start'), undefined);
+});
+
+test(
+  'a fault comes with the earlier success of the same mount, also in the next executor',
+  OPTIONS,
+  async () => {
+    const records = createRecords();
+    const tookWrites = async (action, result, mount = DISK) => {
+      const tests = new WriteTests(records, { test: async () => result, findMount: async () => mount });
+      return (await endAction(tests, action)).tookWrites;
+    };
+    const readOnly = { fault: 'EROFS' };
+
+    assert.equal(await tookWrites('monitor', readOnly), undefined);
+    await tookWrites('monitor', {});
+    assert.equal(await tookWrites('monitor', readOnly), true);
+    assert.equal(await tookWrites('monitor', readOnly, { ...DISK, id: '41' }), undefined);
+    assert.equal(await tookWrites('start', readOnly), undefined);
+  },
+);
+
+test('without a setting, a network file system has no test', OPTIONS, async () => {
+  const findMount = async () => ({ id: '40', number: '0:52', type: 'nfs4' });
+  const tests = new WriteTests(createRecords(), { test: async () => ({ fault: 'EIO' }), findMount });
+  assert.equal(await runAction(tests, 'monitor', { onlyLocalDisk: true }), undefined);
+  assert.equal(await runAction(tests, 'monitor'), 'EIO');
 });

@@ -5,6 +5,7 @@
  *    write on a volume that is read-only or shut down. New times of that folder would make `tar` fail, and wake each program that watches it.
  * 2. The test opens no file, so the agent's stop never finds the executor among the users of the mount, which it kills.
  * 3. A mount point has one test at a time. The kernel holds that on a frozen volume, and no action times out because of it.
+ * 4. The record of a mount that has passed a test outlasts the executor, and ends with that mount.
  */
 import { getSystemErrorName } from 'node:util';
 import koffi from 'koffi';
@@ -13,6 +14,9 @@ import { BlockingQueue, waitAtMost } from '../../system/blocking-queue.ts';
 import { platform } from '../../system/platform/platform.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import { libc } from '../process/libc.ts';
+import { readManagedName } from './host-objects.ts';
+import { findMountAt, isLocalDisk } from './mount-table.ts';
+import type { ServiceRecords } from './service-records.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 
@@ -21,7 +25,10 @@ interface TestResult {
   readonly fault?: string;
 }
 
+type Finding = Pick<Extract<AgentEvent, { readonly kind: 'exited' }>, 'writeFault' | 'tookWrites'>;
+
 interface TestedAction {
+  readonly agent: Spawn;
   readonly directory: string;
   /** The end of its timeout, on the clock of `performance`. */
   readonly deadline: number;
@@ -55,23 +62,36 @@ const testVolume = (directory: string): Promise<TestResult> =>
   queue.run(() => deleteAbsentAttribute(directory)).catch(({ message }: Error) => ({ fault: message }));
 
 export class WriteTests {
+  readonly #records: Pick<ServiceRecords, 'get' | 'update'>;
+  readonly #findMount: typeof findMountAt;
   readonly #testVolume: typeof testVolume;
   readonly #actions = new Map<EffectId, TestedAction>();
   /** The tests whose result no action has got yet, by mount point. */
   readonly #unanswered = new Map<string, Promise<TestResult>>();
 
-  constructor(test: typeof testVolume = testVolume) {
+  constructor(
+    records: Pick<ServiceRecords, 'get' | 'update'>,
+    { test = testVolume, findMount = findMountAt } = {},
+  ) {
+    this.#records = records;
     this.#testVolume = test;
+    this.#findMount = findMount;
   }
 
   /** Called before each agent. */
-  beginAction({ effect, action, parameters: { directory }, testsWrites }: Spawn): void {
+  beginAction(agent: Spawn): void {
+    const { effect, action, resource, testsWrites } = agent;
+    const { directory } = agent.parameters;
     if (directory === undefined || !platform.isLinux) return;
 
-    // A late error of the earlier mount must not fail the next one.
-    if (action === 'start' || action === 'stop') this.#unanswered.delete(directory);
+    // The results of the earlier mount, such as a late error, must not fail the next one.
+    if (action === 'start' || action === 'stop') {
+      this.#unanswered.delete(directory);
+      this.#records.update(resource, { writableMounts: [] });
+    }
+
     if (testsWrites === undefined) return;
-    this.#actions.set(effect, { directory, deadline: performance.now() + testsWrites.timeoutMs });
+    this.#actions.set(effect, { agent, directory, deadline: performance.now() + testsWrites.timeoutMs });
   }
 
   /** Called with each event of an agent. Posts it at once, or after the test for `testsWrites`. */
@@ -80,10 +100,31 @@ export class WriteTests {
     if (event.kind !== 'recorded') this.#actions.delete(event.effect);
 
     if (action === undefined || event.kind !== 'exited' || event.status !== 0) post(event);
-    else void this.#findFault(action).then(fault => post(fault ? { ...event, writeFault: fault } : event));
+    else void this.#test(action).then(finding => post({ ...event, ...finding }));
   }
 
-  async #findFault({ directory, deadline }: TestedAction): Promise<string | undefined> {
+  /** Never rejects. */
+  async #test(action: TestedAction): Promise<Finding> {
+    const { agent } = action;
+    const mount = await this.#findMount(readManagedName(agent)).catch(() => undefined);
+    // A file server can refuse writes for a while, or not answer, and a new mount would cure nothing.
+    if (agent.testsWrites?.onlyLocalDisk && (mount === undefined || !isLocalDisk(mount))) return {};
+
+    const result = await this.#awaitResult(action);
+    if (result === undefined) return {};
+
+    const key = `${mount?.id} ${mount?.number}`;
+    if (result.fault === undefined) {
+      this.#records.update(agent.resource, { writableMounts: [key] });
+      return {};
+    }
+
+    const tookWrites = this.#records.get(agent.resource).writableMounts.includes(key);
+    return { writeFault: result.fault, ...(tookWrites && { tookWrites }) };
+  }
+
+  /** Returns nothing if a new test has not ended in time. */
+  async #awaitResult({ directory, deadline }: TestedAction): Promise<TestResult | undefined> {
     const earlierTest = this.#unanswered.get(directory);
     const test = earlierTest ?? this.#testVolume(directory);
     this.#unanswered.set(directory, test);
@@ -91,9 +132,9 @@ export class WriteTests {
     const waitMs = Math.min(MAX_WAIT_MS, Math.max(0, deadline - performance.now()) / 2);
     const result = await waitAtMost(test, waitMs);
     // A busy disk, or the freeze for a snapshot, can delay one test. The next monitor gets its result.
-    if (result === undefined) return earlierTest === undefined ? undefined : NO_ANSWER;
+    if (result === undefined) return earlierTest === undefined ? undefined : { fault: NO_ANSWER };
 
     this.#unanswered.delete(directory);
-    return result.fault;
+    return result;
   }
 }

@@ -26,13 +26,6 @@ const SAFE_SETTINGS: readonly SafeSetting[] = [
     value: 'none',
     isNeeded: agent => isOneOf(agent, ['exportfs']),
   },
-  // These agents can report a stop while their server or their mount is left.
-  {
-    set: 'meta_attributes',
-    name: 'verify-stop',
-    value: 'true',
-    isNeeded: agent => isOneOf(agent, ['Filesystem', 'mysql', 'mariadb', 'galera', 'pgsql', 'redis']),
-  },
   // With `lvs_support`, the host keeps the address on its loopback device, and goes on serving its connections.
   {
     set: 'meta_attributes',

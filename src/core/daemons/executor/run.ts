@@ -19,6 +19,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId, ExecutorEvent, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
+import { isDiskStop, listSpares } from './disk-spares.ts';
 import { endWatch, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
 import { getOptions, selectTracking } from './options.ts';
@@ -59,7 +60,7 @@ import {
 } from './stray-copies.ts';
 import { endCheckForAction, findOutageStart, followRun } from './url-checks.ts';
 import { addWaitReason, describeRemains, failForRemains, judgeParts, shareTimeout } from './verify-stop.ts';
-import { judgeWrites, needsWriteTest } from './verify-writes.ts';
+import { judgeWrites, selectWriteTest } from './verify-writes.ts';
 
 /** The timeout of an action that has none. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -128,6 +129,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   const resetsConnections = isStartOrStop && getOptions(turn.state, action).resetsConnections;
   // The host waits for late processes, resets connections, and tests writes within the timeout of the action.
   const timeLeftMs = run.deadline - turn.env.now;
+  const writeTest = selectWriteTest(turn.state, action);
 
   turn.effects.push({
     kind: 'spawn',
@@ -139,7 +141,8 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...tracking,
     ...(isVerifiedStop && { timeLeftMs }),
     ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
-    ...(needsWriteTest(turn.state, action) && { testsWrites: { timeoutMs: timeLeftMs } }),
+    ...(writeTest && { testsWrites: { ...writeTest, timeoutMs: timeLeftMs } }),
+    ...(isVerifiedStop && isDiskStop(action) && { spares: listSpares(turn.state, action) }),
     // The host ends the parts of the service that an earlier run of this stop has left. The stop of a stray copy has only one run.
     ...(isVerifiedStop && (run.remains ?? run.strayActions) !== undefined && { repeatsStop: true }),
     // Without its secrets the agent could fail this stop, and the node would be fenced for a service that has never started.
@@ -160,20 +163,21 @@ export function handleExit(
   run: ActionRun,
   exit: Extract<ExecutorEvent, { readonly kind: 'exited' }>,
 ): void {
-  const { parts, stderr: errorOutput } = exit;
+  const { parts, holdsDisk, stderr: errorOutput } = exit;
   if (run.strayActions !== undefined) {
     const action = getCurrentAction(run);
     endRun(turn, run, failForRemains(action, interpretExit(action, exit), parts), errorOutput);
     return;
   }
 
-  const outcome = judgeParts(turn, run, { outcome: interpretExit(run.action, exit), parts, errorOutput });
+  const inspected = { outcome: interpretExit(run.action, exit), parts, holdsDisk, errorOutput };
+  const outcome = judgeParts(turn, run, inspected);
   // `verify-stop` has found a part of the service, and repeats the stop.
   if (outcome === undefined) return;
 
   // A process, address or mount of the service needs a real stop, even if this agent has not run.
   const ended = exit.executedNothing && !parts?.length ? { ...run, executedNothing: true } : run;
-  const tested = judgeWrites(run.action, outcome, exit.writeFault);
+  const tested = judgeWrites(turn.state, run.action, outcome, exit);
   endRun(turn, ended, addWaitReason(run, tested, exit), errorOutput);
 }
 

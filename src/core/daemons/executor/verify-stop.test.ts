@@ -159,3 +159,30 @@ test("the reason of a stop names the awaited and the killed processes, and keeps
   });
   assert.deepEqual(bench.takeLog(), [`result 1 stop 0/0 ${WAITED}, and killed ${SERVER}; no pid file`]);
 });
+
+test('a probe fails for a disk in use, also if a monitor has ended the record of its resource', () => {
+  const { bench } = setUp('monitor');
+  const parts = ['disk /dev/sdb in use'];
+  bench.feed({ kind: 'exited', effect: 1, status: 7, stdout: '', stderr: '', parts, holdsDisk: true });
+  assert.deepEqual(bench.takeLog(), [`result 1 monitor 0/1 the agent has overlooked ${parts}`]);
+});
+
+test('the stop of a file system gets the other mounts and the unmanaged resources', () => {
+  const bench = new ExecutorBench();
+  const agent = { standard: 'ocf', provider: 'heartbeat', type: 'Filesystem' };
+  bench.request({
+    kind: 'set-options',
+    options: { web: { verifiesStop: true }, repair: { isUnmanaged: true } },
+  });
+  for (const [i, resource] of ['web', 'repair', 'logs'].entries()) {
+    const parameters = { directory: `/${resource}` };
+    bench.request({ kind: 'execute', action: createAction(i + 1, 'start', { resource, agent, parameters }) });
+    bench.feed({ kind: 'exited', effect: bench.lastSpawn.effect, status: 0, stdout: '', stderr: '' });
+  }
+
+  bench.request({ kind: 'execute', action: createAction(4, 'stop', { agent }) });
+  assert.deepEqual(bench.lastSpawn.spares, {
+    folders: ['/repair', '/logs'],
+    services: [{ resource: 'repair', agent, parameters: { directory: '/repair' } }],
+  });
+});

@@ -1,8 +1,8 @@
 /**
- * `verify-stop`: a stop counts only when the host has no part of the service left: no process, address or mount. Invariants:
+ * `verify-stop`: a stop counts only when the host has no part of the service left: no process, address, mount or disk. Invariants:
  *
  * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout. The host
- *    ends the processes and addresses that the agent leaves: see `verified-stop.ts` and `left-addresses.ts` in `host/watch`.
+ *    ends the processes and addresses that the agent leaves: see `verified-stop.ts`, `left-addresses.ts` and `disk-release.ts` in `host/watch`.
  * 2. A failure of the first run counts at once. After a repetition the parts count, and not its exit status: it may have met the service
  *    in a change. A timeout or a signal fails any run.
  * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns, unless it counts as a failure.
@@ -66,6 +66,7 @@ interface InspectedRun {
   readonly outcome: Outcome;
   /** The processes, addresses and mounts of the service. The host lists them only with `verify-stop`. */
   readonly parts: readonly string[] | undefined;
+  readonly holdsDisk?: true | undefined;
   readonly errorOutput: string;
 }
 
@@ -76,7 +77,7 @@ export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun):
   if (parts === undefined || run.ending !== undefined || outcome.status !== EXECUTION.done) return outcome;
 
   if (run.action.operation === 'stop') return judgeStop(turn, run, { outcome, parts, errorOutput });
-  return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, outcome, parts);
+  return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, inspected);
 }
 
 /** Returns the outcome that counts, or nothing if the stop will run again. */
@@ -124,11 +125,11 @@ export function failForRemains(
 function judgeProbe(
   { state }: Turn,
   { action }: ActionRun,
-  outcome: Outcome,
-  parts: readonly string[],
+  { outcome, parts = [], holdsDisk }: InspectedRun,
 ): Outcome {
   const reportsStopped = isProbeAction(action) && outcome.exitStatus === OCF.notRunning;
-  const wasActiveHere = state.activeResources.has(action.resource);
+  // A monitor that has missed the mount has ended the record of the active resource, but not that of its disk.
+  const wasActiveHere = state.activeResources.has(action.resource) || holdsDisk;
   if (!reportsStopped || !wasActiveHere) return outcome;
 
   const exitReason = `the agent has overlooked ${formatList(parts, MAX_NAMED_PARTS)}`;

@@ -15,7 +15,7 @@ function setUp(operation, { parameters = {}, options = { verifiesWrites: true },
   bench.request({ kind: 'execute', action });
 
   /** Lets the agent succeed, and returns the results. */
-  const finish = writeFault => {
+  const finish = (writeFault, tookWrites) => {
     bench.takeLog();
     bench.feed({
       kind: 'exited',
@@ -24,6 +24,7 @@ function setUp(operation, { parameters = {}, options = { verifiesWrites: true },
       stdout: '',
       stderr: '',
       writeFault,
+      tookWrites,
     });
     const results = bench.takeLog();
     bench.advanceTo(bench.now + INTERVAL);
@@ -68,4 +69,19 @@ test('another fault is no failure, and each change of it is reported once', () =
   assert.deepEqual(finish('ENOSPC'), []);
   assert.deepEqual(finish('no answer'), ['result 1 monitor 0/0 the test of verify-writes gets no answer']);
   assert.deepEqual(finish(undefined), ['result 1 monitor 0/0']);
+});
+
+test('without a setting, only a mount that has taken writes fails', () => {
+  const options = { watchesWrites: true };
+  assert.deepEqual(setUp('monitor', { ...RECURRING, options }).finish('EROFS', true), [
+    'result 1 monitor 0/1 /srv takes no writes (verify-writes): Read-only file system',
+  ]);
+  assert.deepEqual(setUp('start', { options }).finish('EROFS'), [
+    'result 1 start 0/0 the test of verify-writes gets EROFS',
+  ]);
+});
+
+test('without a setting, a read-only bind mount gives no warning', () => {
+  const { finish } = setUp('start', { options: { watchesWrites: true }, parameters: { options: 'bind' } });
+  assert.deepEqual(finish('EROFS'), ['result 1 start 0/0']);
 });

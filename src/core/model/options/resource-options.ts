@@ -120,14 +120,13 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether a stop counts only when no process, address or mount of the service is left',
-    help: 'For IPaddr, IPaddr2 and IPv6addr, the default is true. The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
+    help: 'The default is true for IPaddr, IPaddr2, IPv6addr, Filesystem, mysql, mariadb, galera, pgsql and redis. The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. A container or a unit that keeps the disk of a Filesystem is stopped. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
   },
   {
     name: 'verify-writes',
     type: 'boolean',
-    default: 'false',
     summary: 'Whether a file system fails when it has turned read-only or has shut down',
-    help: 'A test that changes nothing follows the start and each recurring monitor. Only the errors EROFS and EIO are a failure; another error, or no answer, is only reported. Only for the agent Filesystem, and not with ro in its options.',
+    help: 'A test that changes nothing follows the start and each recurring monitor. Only the errors EROFS and EIO are a failure; another error, or no answer, is only reported. Only for the agent Filesystem, and not with ro in its options. Without a value, only a local disk is tested, and only a mount that has taken writes can fail. With true, a start can fail, too, and so move the service.',
   },
   {
     name: 'reset-connections',

@@ -17,6 +17,7 @@ import type { RemoteAction, RemoteAgent, RemoteResult } from '../../../messages/
 import { collectOptions, extendTimeout, isAnyOptionOn } from '../../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
+import { isDiskStop, listUnmanaged } from '../disk-spares.ts';
 import { finishMetadataRun } from '../metadata.ts';
 import { getOptions } from '../options.ts';
 import { createTimeout, type Outcome } from '../outcome.ts';
@@ -75,6 +76,15 @@ function markFirstProbe({ daemon, work }: Connection, run: NodeRun): Pick<Remote
   return work.resourceActions.get(resource)?.call === call ? { isFirstProbe: true } : {};
 }
 
+/** The daemon has no table of options, and the stop of a file system must spare the unmanaged resources. */
+function nameUnmanaged(turn: Turn, { work }: Connection, run: NodeRun): Pick<RemoteAction, 'unmanaged'> {
+  if (run.kind !== 'action' || !isDiskStop(run.action)) return {};
+  if (!getOptions(turn.state, run.action).verifiesStop) return {};
+
+  const unmanaged = listUnmanaged({ options: turn.state.options, resourceActions: work.resourceActions });
+  return unmanaged.length > 0 ? { unmanaged } : {};
+}
+
 /** Returns the time at which the result of a call that is sent now is overdue. */
 function findCheckTime(turn: Turn, run: NodeRun): Instant {
   const { options } = selectOptions(turn, run);
@@ -127,7 +137,12 @@ function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
   }
 
   setCall(connection, run.effect, { checkAt: findCheckTime(turn, run) });
-  const order = { ...action, ...selectOptions(turn, run), ...markFirstProbe(connection, run) };
+  const order = {
+    ...action,
+    ...selectOptions(turn, run),
+    ...markFirstProbe(connection, run),
+    ...nameUnmanaged(turn, connection, run),
+  };
   const purpose = { kind: 'execute', run: run.effect } as const;
   sendCommand(turn, connection, { kind: 'execute', action: order, reportsChangesOnly: false }, purpose);
 }
