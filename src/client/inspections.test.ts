@@ -145,9 +145,11 @@ async function listCauses(change: string, ofN2): Promise<readonly string[]> {
 const withTests = tests => ({
   ok: true,
   output: encodeTaskAnswer(
-    fitAnswer({ kind: 'inspected', harms: [], tests: { limits: [], results: [], ...tests } }),
+    fitAnswer({ kind: 'inspected', harms: [], tests: { limits: [], advice: [], results: [], ...tests } }),
   ),
 });
+const withAdvice = (seconds: number) =>
+  withTests({ advice: [{ agent: 'ocf:heartbeat:Route', stopMs: seconds * 1000 }] });
 const withResult = (kind: string) => withTests({ results: [{ resource: 'net', kind, text: 'a\nb' }] });
 
 for (const [title, change, ofN2, expected] of [
@@ -164,6 +166,15 @@ for (const [title, change, ofN2, expected] of [
     `${SHOP} op stop timeout=30s`,
     withTests({ limits: [{ type: 'shop', stopSteps: 1, killsProcesses: true }] }),
     ['short-stop'],
+  ],
+  ['an agent that advises 120 s for its stop', ROUTE, withAdvice(120), []],
+  ['an agent that advises more', ROUTE, withAdvice(180), ['short-untyped-stop']],
+  ['an advice beside a typed timeout', `${ROUTE}\nop_defaults timeout=60s`, withAdvice(180), []],
+  [
+    'an advice below a ticket',
+    `${ROUTE}\nrsc_ticket needs site: net`,
+    withAdvice(60),
+    ['short-untyped-stop'],
   ],
 ] as const)
   test(`the causes for ${title}`, async () => assert.deepEqual(await listCauses(change, ofN2), expected));

@@ -9,6 +9,7 @@ import { nodeName } from '../core/model/names.ts';
 import type { Inspection } from '../planning/agents/candidates.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { NO_TESTS, type NodeTests } from '../planning/agents/host-tests.ts';
+import { listStopTests } from '../planning/agents/short-stops.ts';
 import { judgeTests, mergeLines, type TestedHost } from '../planning/agents/test-findings.ts';
 import { type Cause, createFinding, type Finding } from '../planning/risks/finding.ts';
 
@@ -130,10 +131,8 @@ async function inspectNodes(client: InspectionClient, changes: AgentChanges) {
       Array.isArray(reports) ? [] : (inspection.questions.tests?.validations ?? []),
     )
     .filter(({ id }) => isPortable(id));
-  const units = answers.some(({ reports }) => Array.isArray(reports))
-    ? []
-    : changes.stops.map(({ unit }) => unit);
-  const job = { candidates: [], questions: { tests: { ...NO_TESTS, units, validations } } };
+  const stopTests = listStopTests(answers.some(({ reports }) => Array.isArray(reports)) ? [] : changes.stops);
+  const job = { candidates: [], questions: { tests: { ...NO_TESTS, ...stopTests, validations } } };
   const ofThisHost = await runInParts(job, async part => client.inspectThisHost?.(part));
 
   return {

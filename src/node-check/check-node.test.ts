@@ -33,8 +33,18 @@ const secret = signed =>
   `mkdir -p secrets/shop; cd secrets/shop; echo 'a ' >key; printf ${signed} | md5sum | cut -c -32 >key.sign`;
 /** `sdb` has the number of the file system at /proc. */
 const AT_PROC = `touch sdb; script bin/stat "printf '%x %x block' $(cut -d ' ' -f 3,5 /proc/self/mountinfo | sed -n 's|:| |; s| /proc$||p' | tail -n 1)"`;
+const advise = (timeout: string): string =>
+  `echo '<resource-agent><actions>\n<action timeout="${timeout}" name="stop"/>\n</actions></resource-agent>' >metadata; script ${AGENT} "cat $PWD/metadata"`;
 
 testFindings([
+  ['an agent that advises 120 s for its stop', OCF, advise('120'), NONE],
+  [
+    'an agent that advises more',
+    OCF,
+    advise('3min'),
+    /WARNING: .*advises 180 s for a stop.* is 120 s.*default-timeouts shop/,
+  ],
+  ['an advice beside a typed timeout', `${OCF} op stop timeout=30s`, advise('3min'), NONE],
   [
     'a missing agent',
     OCF,
@@ -201,6 +211,7 @@ for (const [title, configuration, setup, expected] of [
     `chmod -x ${AGENT}`,
     NONE,
   ],
+  ['advises a longer stop', OCF, advise('3min'), /advises 180 s.*"op stop timeout=180s"/],
   ['has no metadata on any node', OCF, `script ${AGENT} 'exit 3'`, NONE],
 ])
   test(`the shell tries a new agent that ${title}`, OPTIONS, async context => {

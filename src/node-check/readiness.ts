@@ -3,7 +3,7 @@ import { type HostFact, type HostFinding, PASSED, type ServiceCheck } from '../c
 import { describeObstacle, listSameFiles } from '../core/health/host-facts.ts';
 import { pathsOf } from '../core/model/node-paths.ts';
 import { HIDDEN_VALUE, hideInText, SECRET_MARK } from '../core/model/secrets.ts';
-import { type AgentState, examineAgent, testAgent } from './agent-programs.ts';
+import { type AgentState, examineAgent, mayRequestMetadata, testAgent } from './agent-programs.ts';
 import { type Comparison, readFileFacts } from './file-facts.ts';
 import { locate, readEntry, readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
@@ -150,8 +150,7 @@ async function runTests(
   const { agent, storage } = service;
   const isInput = ({ path }: NamedPath): boolean => reader?.paths.includes(path) === true;
   const outcomes = await Promise.all([
-    // The agent of a site can load a file of its service at each call.
-    storage === 'present' || agent.provider === 'heartbeat' ? testAgent(inquiry, agent, state) : [],
+    mayRequestMetadata(service) ? testAgent(inquiry, agent, state) : [],
     server
       ? testServer(inquiry, storage === 'present' ? server : { ...server, skipReason: 'its storage moves' })
       : [],

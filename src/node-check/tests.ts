@@ -13,9 +13,11 @@ import type {
 import { encodeLimits } from '../core/messages/inspection.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { hideInOutput, SECRET_MARK } from '../core/model/secrets.ts';
+import type { AgentName } from '../core/status/cluster-status.ts';
 import { element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { type HostAccess, runOnHost } from '../observation/host-access.ts';
+import { formatAgent } from '../planning/agents/metadata-checks.ts';
 import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { findCommandFolder } from '../system/project-folder.ts';
 import {
@@ -26,7 +28,7 @@ import {
   quoteForShell,
 } from '../system/ssh/host-command.ts';
 import { readUnitLimits } from '../system/systemd/unit-limits.ts';
-import { examineAgent, testAgent } from './agent-programs.ts';
+import { examineAgent, readAdvisedStop, testAgent } from './agent-programs.ts';
 import { LOGIN_SECONDS, runChecks } from './check-services.ts';
 import { readUnit } from './host-lookups.ts';
 import { Inquiry } from './inquiry.ts';
@@ -49,6 +51,10 @@ async function readLimits({ inquiry }: Target, type: string): Promise<TestResult
   const name = findUnitName(type);
   const limits = name === undefined ? undefined : readUnitLimits(await readUnit(inquiry, name));
   return limits === undefined ? [] : [encodeLimits(type, limits)];
+}
+
+async function readAdvice({ inquiry }: Target, agent: AgentName): Promise<TestResults['advice'][number]> {
+  return { agent: formatAgent(agent), stopMs: await readAdvisedStop(inquiry, agent) };
 }
 
 async function examineNewAgent(
@@ -173,8 +179,9 @@ export async function runTests(
     (await Promise.race([test, deadline])) ??
     ids.map(({ id }): TestResult => ({ resource: id, kind: 'unfinished', text: '' }));
 
-  const [limits = [], ...results] = await Promise.all([
+  const [limits = [], advice = [], ...results] = await Promise.all([
     Promise.race([Promise.all(tests.units.map(type => readLimits(target, type))), deadline]),
+    Promise.race([Promise.all(tests.advisers.map(agent => readAdvice(target, agent))), deadline]),
     ...tests.validations.map(validation => limit(validate(target, validation), [validation])),
     ...tests.services
       .filter(({ hasNewAgent }) => hasNewAgent)
@@ -182,5 +189,5 @@ export async function runTests(
     limit(checkSetups(target, tests), tests.services),
   ]);
   clearTimeout(timer);
-  return failure ?? { limits: limits.flat(), results: results.flat() };
+  return failure ?? { limits: limits.flat(), advice, results: results.flat() };
 }

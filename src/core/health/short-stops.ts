@@ -35,6 +35,10 @@ export function describeShortStop(stop: Stop, limits: UnitLimits): string | unde
   return `${systemd} gives ${stop.id} ${limit} to stop, ${describeShortage(stop, getStopTimeout(limits))}`;
 }
 
+/** Only OCF agents have an advice of their own. That of a remote connection is for a guest that still boots. */
+export const hasStopAdvice = ({ agent, flags }: ResourceStatus): boolean =>
+  agent?.standard === 'ocf' && !flags.remoteConnection;
+
 /** The same for the timeout in the metadata of an agent. That is only an advice, so a typed timeout goes before it. */
 export function describeIgnoredAdvice(stop: Stop, advisedMs: number): string | undefined {
   if (stop.isTyped || stop.timeoutMs >= advisedMs) return undefined;
@@ -46,12 +50,13 @@ export function describeIgnoredAdvice(stop: Stop, advisedMs: number): string | u
 const describeShortage = (stop: Stop, neededSeconds: number): string =>
   `but its stop timeout is ${formatSeconds(stop.timeoutMs)}, so a slow stop gets the node fenced; ${describeRemedy(stop, neededSeconds)}`;
 
-function describeRemedy({ id, isBelowTicket, isNew }: Stop, neededSeconds: number): string {
+function describeRemedy({ id, isBelowTicket, isNew, isTyped }: Stop, neededSeconds: number): string {
   // With the time that the service asks for, it could still run when booth has granted its ticket to the other site.
-  if (isBelowTicket) {
-    const example = isNew ? 'op stop timeout=30s' : `crm configure set ${id}.stop.timeout 30s`;
-    return `it depends on a ticket, so type a timeout within booth's acquire-after, as in "${example}"`;
-  }
+  if (isBelowTicket)
+    return isTyped
+      ? 'it depends on a ticket, so give the unit a shorter TimeoutStopSec='
+      : `it depends on a ticket, so give its primitive a timeout within booth's acquire-after, such as "op stop timeout=30s"`;
+
   return isNew
     ? `give its primitive "op stop timeout=${neededSeconds}s"`
     : `"crm configure default-timeouts ${id}" raises it`;

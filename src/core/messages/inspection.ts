@@ -116,6 +116,8 @@ export type Validation = TypeOf<typeof VALIDATION>;
 const TESTS = openRecord({
   /** The types of the units whose limits are needed. */
   units: list(TEXT),
+  /** The agents whose advice for a stop is needed. */
+  advisers: list(AGENT),
   services: list(TESTED_SERVICE),
   /** The other addresses of the cluster, which can share a network with those services. */
   addresses: list(TESTED_SERVICE),
@@ -148,18 +150,19 @@ export function splitJob({ candidates: all, questions: { layout, moves, tests } 
     const take = <Item>(items: readonly Item[] = [], size = MAX_CANDIDATES) =>
       items.slice(i * size, (i + 1) * size);
     const [candidates, movers] = [take(all), take(moves?.movers)];
-    const [units, services, validations] = [
+    const [units, advisers, services, validations] = [
       take(tests?.units),
+      take(tests?.advisers),
       take(tests?.services),
       take(tests?.validations, MAX_VALIDATIONS),
     ];
 
-    const hasTests = units.length + services.length + validations.length > 0;
+    const hasTests = units.length + advisers.length + services.length + validations.length > 0;
     if (candidates.length + movers.length === 0 && !hasTests) return parts;
     const questions = {
       ...(layout && candidates.length > 0 && { layout }),
       ...(moves && movers.length > 0 && { moves: { ...moves, movers } }),
-      ...(tests && hasTests && { tests: { ...tests, units, services, validations } }),
+      ...(tests && hasTests && { tests: { ...tests, units, advisers, services, validations } }),
     };
     parts.push({ candidates, questions });
   }
@@ -213,7 +216,13 @@ const TEST_RESULT = openRecord({
 });
 export type TestResult = TypeOf<typeof TEST_RESULT>;
 
-export const TEST_RESULTS = openRecord({ limits: list(LIMITS), results: list(TEST_RESULT) });
+const ADVICE = openRecord({ agent: TEXT, stopMs: COUNT });
+
+export const TEST_RESULTS = openRecord({
+  limits: list(LIMITS),
+  advice: list(ADVICE),
+  results: list(TEST_RESULT),
+});
 export type TestResults = TypeOf<typeof TEST_RESULTS>;
 
 /** The answer of one host. */

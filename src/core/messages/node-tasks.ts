@@ -189,9 +189,9 @@ export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
 
 const fitText = (text: string): string => toPrintable(text.slice(0, MAX_REASON_LENGTH));
 
-/** Keeps the limits, and the most important results that fit into these bytes. */
-function fitTests({ limits, results }: TestResults, bytes: number): TestResults {
-  let room = bytes - measure(encodeAsJson('tests', limits));
+/** Keeps the limits and the advice, and the most important results that fit into these bytes. */
+function fitTests({ results, ...times }: TestResults, bytes: number): TestResults {
+  let room = bytes - measure(encodeAsJson('tests', times));
   const fitting = results
     .toSorted((left, right) => RESULT_KINDS.indexOf(left.kind) - RESULT_KINDS.indexOf(right.kind))
     .map(result => ({ ...result, text: result.text.slice(0, MAX_REASON_LENGTH).replace(/.+/g, toPrintable) }))
@@ -199,7 +199,7 @@ function fitTests({ limits, results }: TestResults, bytes: number): TestResults 
       room -= measure(encodeAsJson('tests', result));
       return room >= 0;
     });
-  return { limits, results: fitting };
+  return { ...times, results: fitting };
 }
 
 function fitReport({ harms, tests }: Report): TaskAnswer {

@@ -6,6 +6,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { listInspections } from '../../planning/agents/candidates.ts';
 import { type AgentChanges, listAgentChanges } from '../../planning/agents/changed-agents.ts';
 import { NO_TESTS } from '../../planning/agents/host-tests.ts';
+import { listStopTests } from '../../planning/agents/short-stops.ts';
 import type { Finding } from '../../planning/risks/finding.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
@@ -45,7 +46,15 @@ function selectChanges({ options }: Session, { before, after, isInspected }: Cha
 
   // The setting spares the agents. It can come from an old crm.conf, so it must not hide a harm.
   const changes = listAgentChanges(input, after);
-  return options.checkFrequency === 'never' ? { ...changes, stops: [], tests: [] } : changes;
+  if (options.checkFrequency !== 'never') return changes;
+
+  const stops = changes.stops.filter(({ isTyped }) => !isTyped);
+  const tests = { ...NO_TESTS, ...listStopTests(stops) };
+  return {
+    ...changes,
+    stops,
+    tests: stops.length === 0 ? [] : changes.tests.map(node => ({ ...node, tests })),
+  };
 }
 
 /** Prints nothing. */

@@ -274,6 +274,20 @@ test('a loaded unit without a timeout is refused if it needs more than 120 s, wi
   assert.equal(takeErrors(), '');
 });
 
+test('a usual unit needs no timeout, until a ticket takes its time away', async context => {
+  const { load, takeErrors } = openShell(context, limit(5, 90));
+  const ticket = 'rsc_ticket a-needs site: a';
+
+  assert.ok(await load('primitive a systemd:shop.x'));
+  assert.equal(takeErrors(), '');
+
+  assert.equal(await load(ticket), false);
+  const [, operation] = /is 20 s.*acquire-after.*"(op stop .*?)"/.exec(takeErrors()) ?? [];
+
+  assert.ok(await load(`primitive a systemd:shop.x ${operation}\n${ticket}`));
+  assert.match(takeErrors(), /is 30 s.*shorter TimeoutStopSec=/);
+});
+
 test('a shorter op_defaults is a risk for a unit that has no timeout of its own', async context => {
   const { configure, takeErrors } = openShell(context, limit(5, 300));
   for (const line of ['op_defaults timeout=300s', 'primitive a systemd:shop.x'])

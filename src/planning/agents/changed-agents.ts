@@ -7,12 +7,12 @@ import { addMoves, type Inspection, listInspections } from './candidates.ts';
 import { type ChangedPrimitive, hasOtherCall, listChangedPrimitives } from './changed-primitives.ts';
 import { listHostTests, type NodeTests } from './host-tests.ts';
 import { findMoves } from './layout.ts';
-import { listShortenedStops, type UnitStop } from './short-stops.ts';
+import { type AgentStop, listShortenedStops } from './short-stops.ts';
 
 export interface AgentChanges {
   readonly primitives: readonly ChangedPrimitive[];
-  /** The units that are new, or that get a shorter stop timeout. */
-  readonly stops: readonly UnitStop[];
+  /** The resources that are new, or that get a shorter stop timeout. */
+  readonly stops: readonly AgentStop[];
   /** The search for harms on each node. */
   readonly inspections: readonly Inspection[];
   readonly tests: readonly NodeTests[];

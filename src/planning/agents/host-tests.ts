@@ -18,7 +18,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { type ChangedPrimitive, hasOtherCall } from './changed-primitives.ts';
 import { type HostService, listDiskFolders, listHostServices } from './host-services.ts';
 import { formatAgent } from './metadata-checks.ts';
-import type { UnitStop } from './short-stops.ts';
+import { type AgentStop, listStopTests } from './short-stops.ts';
 
 export interface NodeTests {
   readonly node: string;
@@ -26,7 +26,14 @@ export interface NodeTests {
   readonly tests: Tests;
 }
 
-export const NO_TESTS: Tests = { units: [], services: [], addresses: [], folders: [], validations: [] };
+export const NO_TESTS: Tests = {
+  units: [],
+  advisers: [],
+  services: [],
+  addresses: [],
+  folders: [],
+  validations: [],
+};
 
 /** Each one starts a process, and a parameter of a group or a template can change many resources. */
 const MAX_VALIDATIONS = 10;
@@ -118,7 +125,7 @@ export function listHostTests(
   {
     primitives,
     stops,
-  }: { readonly primitives: readonly ChangedPrimitive[]; readonly stops: readonly UnitStop[] },
+  }: { readonly primitives: readonly ChangedPrimitive[]; readonly stops: readonly AgentStop[] },
 ): readonly NodeTests[] {
   const changes = primitives.filter(hasOtherCall);
   if (changes.length + stops.length === 0) return [];
@@ -126,16 +133,18 @@ export function listHostTests(
   const [before, after] = [readClusterStatus(input), readClusterStatus({ ...input, cib: changed })];
   const validations = listValidations({ before, after }, changes);
   const hosts = listHostNodes(after).filter(({ online }) => online);
-  const units = [...new Set(stops.map(({ unit }) => unit))];
+  const stopTests = listStopTests(stops);
   return after.nodes
     .map(node => ({
       node: node.name,
       isRemote: node.kind !== 'cluster',
       tests: {
         ...NO_TESTS,
-        ...(hosts.includes(node) && { units, ...describeServices(after, node, changes) }),
+        ...(hosts.includes(node) && { ...stopTests, ...describeServices(after, node, changes) }),
         validations: validations.flatMap(entry => (entry.node === node.name ? entry.validation : [])),
       },
     }))
-    .filter(({ tests }) => tests.units.length + tests.services.length + tests.validations.length > 0);
+    .filter(({ tests }) =>
+      [tests.units, tests.advisers, tests.services, tests.validations].some(({ length }) => length > 0),
+    );
 }

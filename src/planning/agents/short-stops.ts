@@ -4,10 +4,12 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import {
   describeIgnoredAdvice,
   describeShortStop,
+  hasStopAdvice,
   readStop,
   type Stop,
 } from '../../core/health/short-stops.ts';
 import { indexResources } from '../../core/health/ties.ts';
+import type { Tests } from '../../core/messages/inspection.ts';
 import { mayBeUnit } from '../../core/model/known-agents.ts';
 import { getLeastStopTimeout, type UnitLimits } from '../../core/model/unit-limits.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
@@ -21,11 +23,6 @@ export interface AgentStop extends Stop {
   readonly agent: AgentName;
 }
 
-export interface UnitStop extends Stop {
-  /** As the type of its agent. */
-  readonly unit: string;
-}
-
 export interface HostLimits {
   readonly host: string;
   readonly limits: UnitLimits;
@@ -33,8 +30,8 @@ export interface HostLimits {
 
 const listStops = (status: ClusterStatus): readonly AgentStop[] =>
   [...indexResources(status)].flatMap(([id, resource]) => {
-    const { agent, flags } = resource;
-    if (agent === undefined || flags.fenceDevice || flags.remoteConnection) return [];
+    const { agent } = resource;
+    if (agent === undefined || !(mayBeUnit(agent) || hasStopAdvice(resource))) return [];
     return { ...readStop(status, id, resource), agent };
   });
 
@@ -42,12 +39,15 @@ const listStops = (status: ClusterStatus): readonly AgentStop[] =>
 const DECIDING_SECTIONS = ['resources', 'op_defaults', 'constraints', 'tags'] as const;
 
 /** The resources that are new, or that have less time than before. The health names the others. */
-function listChangedStops(input: ScheduleInput, changed: XmlElement): readonly AgentStop[] {
+export function listShortenedStops(input: ScheduleInput, changed: XmlElement): readonly AgentStop[] {
   if (DECIDING_SECTIONS.every(name => sectionOf(input.cib, name) === sectionOf(changed, name))) return [];
 
   const { before, after } = compareConfigurations(input, changed);
   const oldById = new Map(listStops(before).map(stop => [stop.id, stop]));
   return listStops(after).flatMap(stop => {
+    // The advice of an agent is no limit, so its metadata are not needed for a typed timeout.
+    if (stop.isTyped && !mayBeUnit(stop.agent)) return [];
+
     const old = oldById.get(stop.id);
     if (old === undefined || formatAgent(old.agent) !== formatAgent(stop.agent))
       return { ...stop, isNew: true };
@@ -55,18 +55,17 @@ function listChangedStops(input: ScheduleInput, changed: XmlElement): readonly A
   });
 }
 
-/** The units for `judgeStop`. */
-export const listShortenedStops = (input: ScheduleInput, changed: XmlElement): readonly UnitStop[] =>
-  listChangedStops(input, changed).flatMap(({ agent, ...stop }) =>
-    mayBeUnit(agent) ? { ...stop, unit: agent.type } : [],
+/** The facts that the hosts must bring for these stops. */
+export function listStopTests(stops: readonly AgentStop[]): Pick<Tests, 'units' | 'advisers'> {
+  const agents = new Map(stops.map(({ agent }) => [formatAgent(agent), agent]));
+  const { units = [], advisers = [] } = Object.groupBy(agents.values(), agent =>
+    mayBeUnit(agent) ? 'units' : 'advisers',
   );
-
-/** The resources for `judgeAdvisedStop`. Only OCF agents have an advice of their own. */
-export const listUntypedStops = (input: ScheduleInput, changed: XmlElement): readonly AgentStop[] =>
-  listChangedStops(input, changed).filter(({ agent, isTyped }) => agent.standard === 'ocf' && !isTyped);
+  return { units: [...new Set(units.map(({ type }) => type))], advisers };
+}
 
 /** Names the host with the longest limit. */
-export function judgeStop(stop: UnitStop, hosts: readonly HostLimits[]): readonly Finding[] {
+export function judgeStop(stop: Stop, hosts: readonly HostLimits[]): readonly Finding[] {
   const [slowest] = hosts.toSorted(
     (left, right) => getLeastStopTimeout(right.limits) - getLeastStopTimeout(left.limits),
   );

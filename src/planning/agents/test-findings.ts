@@ -3,10 +3,12 @@
 import { compareNames } from '../../core/base/text.ts';
 import { compareFacts, describeObstacle } from '../../core/health/host-facts.ts';
 import { decodeLimits, type TestResult, type TestResults } from '../../core/messages/inspection.ts';
+import { mayBeUnit } from '../../core/model/known-agents.ts';
 import { createFinding, type Finding } from '../risks/finding.ts';
 import type { AgentChanges } from './changed-agents.ts';
 import type { ChangedPrimitive } from './changed-primitives.ts';
-import { type HostLimits, judgeStop } from './short-stops.ts';
+import { formatAgent } from './metadata-checks.ts';
+import { type AgentStop, type HostLimits, judgeAdvisedStop, judgeStop } from './short-stops.ts';
 
 export interface TestedHost extends TestResults {
   readonly node: string;
@@ -100,12 +102,23 @@ function judgePrimitive(
   };
 }
 
+function judgeTimeout(stop: AgentStop, hosts: readonly TestedHost[]): readonly Finding[] {
+  if (mayBeUnit(stop.agent)) return judgeStop(stop, listLimits(hosts, stop.agent.type));
+
+  const advice = hosts
+    .flatMap(({ advice }) => advice)
+    .filter(({ agent }) => agent === formatAgent(stop.agent));
+  return judgeAdvisedStop(stop, Math.max(0, ...advice.map(({ stopMs }) => stopMs)));
+}
+
 export function judgeTests(
   { primitives, stops, tests }: AgentChanges,
   hosts: readonly TestedHost[],
 ): readonly Finding[] {
   const results = Map.groupBy(
-    hosts.flatMap(({ results, limits: _, ...host }) => results.map(result => ({ ...result, ...host }))),
+    hosts.flatMap(({ results, node, isStandIn = false }) =>
+      results.map(result => ({ ...result, node, isStandIn })),
+    ),
     ({ resource }) => resource,
   );
   const judgements = primitives.map(change => {
@@ -118,7 +131,7 @@ export function judgeTests(
 
   return [
     ...judgements.flatMap(({ findings }) => findings),
-    ...stops.flatMap(stop => judgeStop(stop, listLimits(hosts, stop.unit))),
+    ...stops.flatMap(stop => judgeTimeout(stop, hosts)),
     ...mergeLines(judgements.flatMap(({ warnings }) => warnings)).map(({ nodes, text }) =>
       createFinding('doubtful-setting', { object: nodes, message: text }),
     ),
