@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load, startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { hideSecretsInCib } from '../core/cib/access/hide-secrets.ts';
+import { findNewMask } from '../core/cib/access/stored-masks.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { formatXml } from '../core/xml/format.ts';
+import { parseXml } from '../core/xml/parse.ts';
 import { exportFile, mergeFile } from './apply/merge-file.ts';
 import { formatText } from './change.ts';
 import { fillMasks, listMasks } from './import-masks.ts';
@@ -53,6 +55,17 @@ test('a new cluster refuses each mask of an export, and the page asks for the va
   const imported = { file: exportFile(load(emptyCib(), BUNDLE)), text: '' };
   assert.equal(listMasks(imported).filter(({ isMissing }) => isMissing).length, 2);
   assert.match(fillMasks(imported, ['-e A=1', 'serve']), /options="-e A=1" run-command=serve/);
+});
+
+test('a mask with further words is refused, in a file and by the daemon', () => {
+  const text = exportFile(APPLIED).replaceAll('"******"', '"****** --init"');
+  const { problems } = mergeFile(APPLIED, { text });
+  assert.equal(problems.filter(({ message }) => /has further words/.test(message)).length, 6);
+
+  for (const secret of ['serve s3c2', 'push s3c5 %p']) {
+    const after = parseXml(formatXml(APPLIED).replace(secret, '****** --init')).root;
+    assert.notEqual(findNewMask({ before: APPLIED, after }), undefined, secret);
+  }
 });
 
 test('a plan names a changed command line, and hides both values', () => {

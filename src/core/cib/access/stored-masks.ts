@@ -2,6 +2,7 @@
 
 import { HIDDEN_VALUE, isMasked } from '../../model/secrets.ts';
 import { attribute, attributePairs, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
+import { hasExtendedMask } from './hide-command-lines.ts';
 
 /** The status also has the messages of agents, whose passwords are masked for good. */
 const STATUS_ATTRIBUTES: ReadonlySet<string> = new Set([
@@ -13,11 +14,11 @@ const STATUS_ATTRIBUTES: ReadonlySet<string> = new Set([
 
 function listPlaces(
   section: XmlElement | undefined,
-  isMask: (name: string, value: string) => boolean,
+  isMask: (name: string, value: string, part: XmlElement) => boolean,
 ): readonly string[] {
   return [...(section === undefined ? [] : walk(section))].flatMap(part =>
     [...attributePairs(part)]
-      .filter(([name, value]) => isMask(name, value))
+      .filter(([name, value]) => isMask(name, value, part))
       .map(
         ([name]) =>
           `the ${name} of ${[attribute(part, 'name') ?? part.name, idOf(part)].filter(Boolean).join(' with the id ')}`,
@@ -26,7 +27,10 @@ function listPlaces(
 }
 
 const listMasks = (cib: XmlElement): readonly string[] => [
-  ...listPlaces(child(cib, 'configuration'), (_, value) => isMasked(value)),
+  ...listPlaces(
+    child(cib, 'configuration'),
+    (name, value, part) => isMasked(value) || hasExtendedMask(part, name),
+  ),
   ...listPlaces(child(cib, 'status'), (name, value) => value === HIDDEN_VALUE && STATUS_ATTRIBUTES.has(name)),
 ];
 

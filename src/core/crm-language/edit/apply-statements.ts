@@ -119,11 +119,13 @@ class ConfigurationEditor {
     const isContinued = this.#definedKeys.has(key);
     this.#definedKeys.add(key);
     const { element, unrestored } = restoreHiddenValues(object.element, old?.element);
-    for (const { name, problem } of unrestored) {
-      const stored =
-        problem === 'missing' ? 'no stored value' : 'several stored values for it; enter the right one';
-      this.#fail(line, name, `the value is hidden, and ${object.id} has ${stored}`);
-    }
+    const reasons = {
+      missing: `${object.id} has no stored value`,
+      ambiguous: `${object.id} has several stored values for it; enter the right one`,
+      extended: `has further words; enter all of it, as "crm configure edit ${object.id}" shows it`,
+    };
+    for (const { name, problem } of unrestored)
+      this.#fail(line, name, `the value is hidden, and ${reasons[problem]}`);
     this.#table.put({ ...object, element: this.#createElement({ ...object, element }, old, isContinued) });
   }
 

@@ -1,6 +1,6 @@
 /** Hides secret values in the printed configuration and restores them when the text is loaded. */
 
-import { hideOwnCommandLines } from '../../cib/access/hide-command-lines.ts';
+import { hasExtendedMask, hideOwnCommandLines } from '../../cib/access/hide-command-lines.ts';
 import { hasNodeAttributes, hideCommandLines, isCommandLine } from '../../model/command-lines.ts';
 import {
   HIDDEN_VALUE,
@@ -100,8 +100,8 @@ const describeRule = (rule: XmlElement): unknown => [
 export interface UnrestoredValue {
   readonly element: XmlElement;
   readonly name: string;
-  /** `ambiguous`: the old element has several values with that name, and none at the same place. */
-  readonly problem: 'missing' | 'ambiguous';
+  /** `ambiguous`: the old element has several values with that name, and none at the same place. `extended`: see `hasExtendedMask`. */
+  readonly problem: 'missing' | 'ambiguous' | 'extended';
 }
 
 /** Replaces hidden values by those of the same elements in `old`. */
@@ -113,6 +113,8 @@ export function restoreHiddenValues(
   const unrestored: UnrestoredValue[] = [];
   const restore = (part: XmlElement): XmlElement => {
     const value = hasValue(part) ? attribute(part, 'value') : undefined;
+    const name = attribute(part, 'name') ?? part.name;
+    if (hasExtendedMask(part, 'value')) unrestored.push({ element: part, name, problem: 'extended' });
     if (value === undefined || !isMasked(value)) return mapChildren(part, restore);
 
     // The mask after a host stands for the whole rest of the URL, which must never get another host.
@@ -122,7 +124,6 @@ export function restoreHiddenValues(
       : findOldValues(part, listValues(element), old === undefined ? [] : listValues(old));
     const [oldValue] = oldValues.length === 1 ? oldValues : [];
     const restored = oldValue === undefined || isWholeUrl ? oldValue : insertSecrets(value, oldValue);
-    const name = attribute(part, 'name') ?? part.name;
     if (restored === undefined)
       unrestored.push({ element: part, name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
     return mapChildren(withAttribute(part, 'value', restored ?? value), restore);
