@@ -12,8 +12,9 @@ import { lacksQuorum, type QuorumClient } from './quorum.ts';
 
 /** A change, with all that the two configurations and the planned actions show. */
 export interface Proposal extends JudgedPlan {
-  /** Absent if the configuration stays as it is. */
-  readonly write: ClientRequest | undefined;
+  readonly write?: ClientRequest | undefined;
+  /** A tool or a restart writes to the configuration after the admission. */
+  readonly isWrittenLater?: boolean;
   /** These resources must stop before the write. */
   readonly stops?: DeletionRequest | undefined;
 }
@@ -55,7 +56,8 @@ export async function admit(
   proposal: Proposal,
   consent: Consent,
 ): Promise<Admission> {
-  const isDroppable = proposal.write !== undefined && (await lacksQuorum(client));
+  const isWritten = proposal.write !== undefined || proposal.isWrittenLater === true;
+  const isDroppable = isWritten && (await lacksQuorum(client));
   const added = [...(isDroppable ? [NO_QUORUM] : []), ...(await client.inspect())];
 
   const findings = [...added, ...proposal.findings];

@@ -1,9 +1,14 @@
 /** The shell's side of the admission: prints the findings of a change, and asks on a terminal. */
 
-import { type AdmissionClient, type Admitted, admit, type Consent } from '../../client/admission.ts';
+import {
+  type AdmissionClient,
+  type Admitted,
+  admit,
+  type Consent,
+  type Proposal,
+} from '../../client/admission.ts';
 import { formatList } from '../../core/base/text.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import type { ClientRequest } from '../../core/messages/client.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import { createEmptyPlan } from '../../planning/empty-plan.ts';
 import type { JudgedPlan, Plan } from '../../planning/plan.ts';
@@ -13,11 +18,9 @@ import { hostTime } from '../../system/clock.ts';
 import type { RunCommand } from '../session/copy.ts';
 import type { Session } from '../session/session.ts';
 
-export interface Change {
+export interface Change extends Pick<Proposal, 'write' | 'isWrittenLater'> {
   readonly before: XmlElement;
   readonly after: XmlElement;
-  /** Absent if the configuration stays as it is. */
-  readonly write: ClientRequest | undefined;
   readonly steps?: readonly Step[];
   /** Otherwise a command names each standby, ban or maintenance that it ends. */
   readonly isFromText?: boolean;
@@ -36,15 +39,22 @@ export interface ShellConsent extends Consent {
 const isExempt = ({ options, environment }: Session): boolean =>
   options.plan === true || Boolean(environment.CIB_shadow);
 
-export const createAdmissionClient = (session: Session, change: Omit<Change, 'write'>): AdmissionClient => ({
+export const createAdmissionClient = (session: Session, change: Change): AdmissionClient => ({
   request: request => session.request(request),
   inspect: change.inspect ?? (() => inspectChange(session, change)),
 });
 
-/** The deletion of a constraint can let a unit move without its files. */
-const INSPECTED_SECTIONS = ['resources', 'constraints', 'op_defaults', 'alerts'] as const;
+/** A constraint can shorten the stop of a resource by a ticket, or let it move without its files. Other changes do not even load the inspection. */
+const INSPECTED_SECTIONS = [
+  'resources',
+  'constraints',
+  'tags',
+  'op_defaults',
+  'rsc_defaults',
+  'alerts',
+] as const;
 
-async function inspectChange(session: Session, change: Omit<Change, 'write'>): Promise<readonly Finding[]> {
+async function inspectChange(session: Session, change: Change): Promise<readonly Finding[]> {
   const isSame = (name: (typeof INSPECTED_SECTIONS)[number]): boolean =>
     sectionOf(change.before, name) === sectionOf(change.after, name);
   if (INSPECTED_SECTIONS.every(isSame)) return [];
@@ -141,13 +151,14 @@ export const admitCommand = (
   consent: ShellConsent = {},
 ): Promise<boolean> =>
   admitPrediction(session, consent, async before => {
-    if (typeof command !== 'function') return { before, after: before, write: undefined, steps: [command] };
+    if (typeof command !== 'function')
+      return { before, after: before, steps: [command], isWrittenLater: command.verb === 'restart' };
 
     const { runOnCopy } = await import('../session/copy.ts');
     const after = await runOnCopy(session, before, command, { isSilent: true });
     if (after === false) return undefined;
     const isChanged = child(before, 'configuration') !== child(after, 'configuration');
-    return { before, after, write: isChanged ? WRITE_OF_TOOL : undefined };
+    return { before, after, isWrittenLater: isChanged };
   });
 
 /** The same for a tool that writes to the configuration, and cannot run on a copy. `edit` predicts its result. */
@@ -155,10 +166,7 @@ export const admitToolWrite = (
   session: Session,
   edit = (cib: XmlElement): XmlElement => cib,
 ): Promise<boolean> =>
-  admitPrediction(session, {}, async before => ({ before, after: edit(before), write: WRITE_OF_TOOL }));
-
-/** Stands for the write that the tool sends itself. */
-const WRITE_OF_TOOL = { kind: 'cib', operation: 'patch' } as const;
+  admitPrediction(session, {}, async before => ({ before, after: edit(before), isWrittenLater: true }));
 
 /** The command itself reports a missing cluster, and its other errors. */
 async function admitPrediction(

@@ -52,7 +52,7 @@ export function listRivals(
     const hasServer = managesServer(type, pairs);
     const hasAddress = ip !== undefined && type.startsWith('IPaddr') && pairs.ip === ip;
     return hasServer || hasAddress
-      ? `${idOf(primitive)} manages ${hasServer ? program : ip} already: remove it first, with "crm --force configure delete ${idOf(primitive)}"`
+      ? `${idOf(primitive)} manages ${hasServer ? program : ip} already: remove it first, with "crm configure delete --force ${idOf(primitive)}"`
       : [];
   });
 }

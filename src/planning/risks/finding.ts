@@ -18,7 +18,7 @@ const asked = (kind: RiskKind): Rule => ({ verdict: 'asked', kind });
 const WARNED: Rule = { verdict: 'warned' };
 
 /** The causes other than the harms of `core/model/harms.ts`, which are all refused. */
-const RULES = {
+export const RULES = {
   // The state of the cluster.
   'no-quorum': refused('harm'),
   'misread-change': refused('harm'),

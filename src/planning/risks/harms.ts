@@ -13,7 +13,7 @@ import { listTakenUnits } from './taken-units.ts';
 import { listWatchedPrimaries } from './watched-primaries.ts';
 
 /** Each message continues its object, and ends with the remedy. */
-const FINDERS: Readonly<Record<ConfigurationHarm, (comparison: Comparison) => readonly Flaw[]>> = {
+export const FINDERS: Readonly<Record<ConfigurationHarm, (comparison: Comparison) => readonly Flaw[]>> = {
   'taken-address': listTakenAddresses,
   'taken-unit': listTakenUnits,
   'taken-disk': comparison => listNew(comparison, listTakenDisks),

@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { Connection } from '../../../src/client/connection.ts';
 import { formatText } from '../../../src/planning/change.ts';
 import { readCib } from '../../../src/sim/steered-cluster.ts';
 import type { CommandRunner } from '../../../src/system/ssh/host-command.ts';
-import { createBench } from '../data/shell-fixture.ts';
+import { connectToFile, createBench } from '../data/shell-fixture.ts';
 import { interruptProcedures } from '../hosts/procedure-sweep.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -35,6 +36,12 @@ export function createProcedureBench(context: TestContext, statements: string, o
     /** Called for each line of the output. */
     onLine: (_line: string): unknown => undefined,
   };
+  const connection: Connection = {
+    request: async request => cluster.request(cluster.node(state.node), request),
+    onNotification: () => undefined,
+    onClose: () => undefined,
+    close: () => undefined,
+  };
   let output = '';
   const bench = createBench(context, {
     runCommand: options.runCommand ?? (async () => ({ status: 127, output: '', errors: '' })),
@@ -43,12 +50,8 @@ export function createProcedureBench(context: TestContext, statements: string, o
       output += text;
       state.onLine(text.trim());
     },
-    connect: async () => ({
-      request: async request => cluster.request(cluster.node(state.node), request),
-      onNotification: () => undefined,
-      onClose: () => undefined,
-      close: () => undefined,
-    }),
+    // A plan runs its command on a copy in a file.
+    connect: async environment => (environment.CIB_file ? connectToFile(environment) : connection),
     clock: {
       sleep: async time => cluster.run(time),
       elapsedMs: () => cluster.world.queue.now,
@@ -57,6 +60,8 @@ export function createProcedureBench(context: TestContext, statements: string, o
   });
   return Object.assign(state, {
     cluster,
+    createShell: bench.createShell,
+    takeErrors: bench.takeErrors,
     /** Executes a line, like `crm LINE`. `input` is its standard input. */
     crm: async (line: string, input?: string, { force = false } = {}) => {
       const shell = bench.createShell(input);

@@ -22,6 +22,16 @@ interface ShellBench {
   readonly createShell: (standardInput?: string) => Shell;
 }
 
+export const connectToFile: ShellIo['connect'] = async environment => {
+  const opened = await openConnection({
+    environment,
+    name: 'crm',
+    loadWriteContext: async () => ({ validate: () => [] }),
+  });
+  assert.ok(opened.ok);
+  return opened.connection;
+};
+
 /** Creates shells that work on a new CIB file with an empty configuration. */
 export function createBench(
   context: TestContext,
@@ -42,15 +52,7 @@ export function createBench(
         {
           ...session.io,
           environment: { CIB_file: file, CIB_shadow_dir: folder, HOME: folder, ...environment },
-          connect: async environment => {
-            const opened = await openConnection({
-              environment,
-              name: 'crm',
-              loadWriteContext: async () => ({ validate: () => [] }),
-            });
-            assert.ok(opened.ok);
-            return opened.connection;
-          },
+          connect: connectToFile,
           readStandardInput: async () => ({ ok: true, text: standardInput }),
           ...io,
         },
