@@ -16,7 +16,7 @@ export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
   const details =
     'A node that does not answer cannot be switched off, so its services are not recovered safely.';
   if (!fencingEnabled) {
-    const hasData = status.resources.some(top => !top.flags.removed && hasPart(top, holdsData));
+    const hasData = status.resources.some(top => !top.flags.removed && hasPart(top, isStorageOrPrimary));
     const noWarning = hasData ? undefined : 'requested';
     return [
       { kind: 'fencing-disabled', severity: 'attention', text: 'Fencing is disabled', details, noWarning },
@@ -34,7 +34,7 @@ export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
 }
 
 /** Two copies of a service without data do no lasting harm. Two mounts of a disk, or two primaries, do. */
-const holdsData = ({ agent, flags, bundle }: ResourceStatus): boolean =>
+const isStorageOrPrimary = ({ agent, flags, bundle }: ResourceStatus): boolean =>
   flags.promotable ||
   (bundle?.promotedMax ?? 0) > 0 ||
   (agent !== undefined && classifyAgent(agent) === 'storage');

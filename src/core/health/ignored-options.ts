@@ -1,6 +1,6 @@
 /** The options of the executor have no effect on a remote node with Pacemaker's daemon. */
 import { readRemoteStates, supportsOptions } from '../cib/remote-states.ts';
-import { isAnyOptionOn, readExecutorOptions } from '../model/executor-options.ts';
+import { holdsData, isAnyOptionOn, readExecutorOptions } from '../model/executor-options.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 
@@ -9,7 +9,9 @@ export const findIgnoredOptions = ({ cib, nodes }: ClusterStatus) =>
     const remote = kind === 'cluster' || !online ? undefined : readRemoteStates(cib).get(name);
     if (remote === undefined || supportsOptions(remote)) return [];
     const ids = activeResources
-      .filter(({ meta }) => isAnyOptionOn(readExecutorOptions(meta)))
+      .filter(({ meta, agent }) =>
+        isAnyOptionOn(readExecutorOptions(meta, agent && holdsData(agent) ? { agent } : {})),
+      )
       .map(getDisplayId);
     if (ids.length === 0) return [];
     return {
@@ -17,6 +19,6 @@ export const findIgnoredOptions = ({ cib, nodes }: ClusterStatus) =>
       severity: 'note',
       subject: name,
       text: `verify-stop, early-monitor, monitor-retries and stop-escalation have no effect on ${name}`,
-      details: `Its pacemaker-remoted is Pacemaker's, or of an earlier release. They are set for ${ids.join(', ')}.`,
+      details: `Its pacemaker-remoted is Pacemaker's, or of an earlier release. They apply to ${ids.join(', ')}.`,
     } as const;
   });

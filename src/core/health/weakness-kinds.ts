@@ -230,7 +230,7 @@ export const WEAKNESS_KINDS = {
     finders: [findUnverifiedWrites],
     severities: ['attention'],
     meaning:
-      'The test of `verify-writes` gets no answer from a file system, or an error that no new mount would cure.',
+      'The test of `verify-writes` gets no answer from a file system, or an error for which the cluster does not mount it again.',
     page: 'operating/shared-storage.md#when-the-volume-fails',
     warns: 'yes',
     alerts: { afterSeconds: 60, listUnknown: listUnmonitoredSubjects },
