@@ -7,7 +7,11 @@ import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import type { JudgedPlan } from '../planning/plan.ts';
 import { type Cause, createFinding, type Finding, toRisks, toWarnings } from '../planning/risks/finding.ts';
+import { isOfSlot, listLeftSlots } from '../planning/risks/logical-slots.ts';
+import type { PrimaryChange } from '../planning/risks/primary-changes.ts';
 import type { RiskKind } from '../planning/risks/risk.ts';
+import { judgeUnloggedTables } from '../planning/risks/unlogged-tables.ts';
+import type { PrimaryFacts } from './primary-facts.ts';
 import { lacksQuorum, type QuorumClient } from './quorum.ts';
 
 /** A change, with all that the two configurations and the planned actions show. */
@@ -22,11 +26,20 @@ export interface Proposal extends JudgedPlan {
 export interface AdmissionClient extends QuorumClient {
   /** Returns the findings of the hosts and their agents for this change. */
   readonly inspect: () => Promise<readonly Finding[]>;
+  /** Returns the present facts of a running primary that the plan ends. */
+  readonly queryPrimary: (change: PrimaryChange) => Promise<PrimaryFacts>;
+}
+
+export interface AcceptedLosses {
+  /** The logical slots that a move of a PostgreSQL primary may leave behind. */
+  readonly mayLose?: readonly string[] | undefined;
+  /** A restart of PostgreSQL may empty its unlogged tables. */
+  readonly mayEmpty?: boolean | undefined;
 }
 
 /** The findings that the user has accepted beforehand. */
-export interface Consent {
-  /** From `--force`, `?force` or `--allow harm`: overrides each refusal. */
+export interface Consent extends AcceptedLosses {
+  /** From `--force`, `?force` or `--allow harm`: overrides each refusal for which `isForceable` holds. */
   readonly isForced?: boolean;
   /** The causes whose refusals do not hold for this change, as the silence of a host for a restore. */
   readonly waives?: (cause: Cause) => boolean;
@@ -59,21 +72,44 @@ export async function admit(
   const isWritten = proposal.write !== undefined || proposal.isWrittenLater === true;
   const isDroppable = isWritten && (await lacksQuorum(client));
   const added = [...(isDroppable ? [NO_QUORUM] : []), ...(await client.inspect())];
+  for (const change of proposal.primaries ?? []) added.push(...(await judgePrimary(client, change, consent)));
 
-  const findings = [...added, ...proposal.findings];
+  // The plan has judged the slots of the last monitor, and without the user's consent.
+  const replaced = new Set(proposal.findings.filter(isOfSlot).map(({ message }) => message));
+  const isKept = ({ message }: { readonly message: string }): boolean => !replaced.has(message);
+
+  const findings = [...added, ...proposal.findings.filter(isKept)];
   const plan = {
     ...proposal.plan,
-    risks: [...toRisks(added), ...proposal.plan.risks],
-    warnings: [...toWarnings(added), ...proposal.plan.warnings],
+    risks: [...toRisks(added), ...proposal.plan.risks.filter(isKept)],
+    warnings: [...toWarnings(added), ...proposal.plan.warnings.filter(isKept)],
   };
 
   const obstacles = findings.filter(finding => !isAccepted(finding, consent));
   return { ...proposal, plan, findings, obstacles, isAdmitted: obstacles.length === 0 } as Admission;
 }
 
+async function judgePrimary(
+  client: AdmissionClient,
+  change: PrimaryChange,
+  { mayLose, mayEmpty }: AcceptedLosses,
+): Promise<readonly Finding[]> {
+  // A stopped database has emptied its tables already, and has no monitor.
+  if (change.ending === undefined) return listLeftSlots(change, mayLose);
+
+  const { slots, tables } = await client.queryPrimary(change);
+  return [
+    ...listLeftSlots({ ...change, slots }, mayLose),
+    ...judgeUnloggedTables(change, tables, { mayEmpty }),
+  ];
+}
+
+/** For a restart, `--force` also means "all copies at once". That must not give up rows, for which there is `--may-empty`. */
+export const isForceable = ({ cause }: Finding): boolean => cause !== 'restarted-tables';
+
 function isAccepted(finding: Finding, { isForced = false, waives, allowed }: Consent): boolean {
   if (finding.verdict === 'warned' || waives?.(finding.cause)) return true;
   // A pipeline that allows a kind of risk for good has not allowed the refusals of that kind.
-  if (finding.verdict === 'refused') return isForced;
+  if (finding.verdict === 'refused') return isForced && isForceable(finding);
   return allowed?.includes(finding.kind) ?? true;
 }

@@ -4,14 +4,14 @@ import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { Application } from '../planning/apply/application.ts';
 import { type Cause, toRisks } from '../planning/risks/finding.ts';
 import type { Risk, RiskKind } from '../planning/risks/risk.ts';
-import { type AdmissionClient, admit } from './admission.ts';
+import { type AcceptedLosses, type AdmissionClient, admit } from './admission.ts';
 import type { ProcedureClient } from './procedure.ts';
 import { describeRefusal } from './stop-before-deletion.ts';
 import { writeChange } from './write-change.ts';
 
-export interface ApplyRequest {
+export interface ApplyRequest extends AcceptedLosses {
   /** Plans the application for a CIB, with the errors of the schema. */
-  readonly prepare: (input: ScheduleInput) => Promise<Application & Pick<AdmissionClient, 'inspect'>>;
+  readonly prepare: (input: ScheduleInput) => Promise<Application & Omit<AdmissionClient, 'request'>>;
   readonly allowed: readonly RiskKind[];
   readonly waives?: (cause: Cause) => boolean;
   readonly isCheck: boolean;
@@ -32,13 +32,15 @@ const MAX_ATTEMPTS = 20;
 /** Each attempt merges and checks again, so it neither overwrites a concurrent change nor commits an unchecked risk. */
 export async function applyFile(
   client: ProcedureClient,
-  { prepare, allowed, waives = () => false, isCheck }: ApplyRequest,
+  { prepare, allowed, waives = () => false, isCheck, mayLose, mayEmpty }: ApplyRequest,
 ): Promise<ApplyOutcome> {
-  const consent = { allowed, waives, isForced: allowed.includes('harm') };
+  const consent = { allowed, waives, mayLose, mayEmpty, isForced: allowed.includes('harm') };
 
   for (let attempt = 1; ; attempt += 1) {
-    const { inspect, kept, notes, setUps, ...proposal } = await prepare(await client.readInput());
-    const admission = await admit({ request: client.request, inspect }, proposal, consent);
+    const { inspect, queryPrimary, kept, notes, setUps, ...proposal } = await prepare(
+      await client.readInput(),
+    );
+    const admission = await admit({ request: client.request, inspect, queryPrimary }, proposal, consent);
 
     const { plan, write } = admission;
     const refused = toRisks(admission.obstacles).map(risk => ({ ...risk, kind: findAllowance(risk) }));

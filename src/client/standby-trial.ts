@@ -97,7 +97,7 @@ async function awaitTrial(client: ProcedureClient, trial: Trial): Promise<true |
 }
 
 export async function readReport(
-  client: ProcedureClient,
+  client: Pick<ProcedureClient, 'request'>,
   server: string,
   node: string,
 ): Promise<Partial<Report>> {
@@ -120,18 +120,6 @@ export async function checkReportedSettings(
 ): Promise<Failure | undefined> {
   const { settingsError } = await readReport(client, database.server, database.primary);
   return settingsError === undefined ? undefined : failWith(describeSettingErrors(database, [settingsError]));
-}
-
-/** Fails if a restart can empty an unlogged table, for a caller that cannot read the host. */
-export async function checkReportedTables(
-  client: ProcedureClient,
-  { id, server, primary }: RunningDatabase,
-): Promise<Failure | undefined> {
-  const { mayHaveUnloggedRows } = await readReport(client, server, primary);
-  if (!mayHaveUnloggedRows) return undefined;
-  return failWith(
-    `${id} was not restarted, because that empties its unlogged tables, which can have rows; "crm resource restart ${id} --may-empty" accepts that`,
-  );
 }
 
 /** Returns why there is no trial, or its result. */

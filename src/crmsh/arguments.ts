@@ -30,6 +30,8 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -F, --force          override refusals and errors, and answer all questions with yes
   -p, --plan           show what the command would start, stop and move, and change nothing
       --token TOKEN    commit the change only if --plan would still print this token; both can also end a command
+      --may-lose SLOT  accept that a move of PostgreSQL leaves this logical slot behind; can be repeated
+      --may-empty      accept that a restart of PostgreSQL empties its unlogged tables; both can also end a command
   -w, --wait           after each change, wait until the cluster has no pending actions
   -o, --opt NAME=VALUE set an option of the shell (see "crm options help")
       --history PATH   use the report PATH for "crm history"
@@ -49,6 +51,8 @@ const OPTIONS = {
   no: { type: 'boolean', short: 'n' },
   plan: { type: 'boolean', short: 'p' },
   token: { type: 'string' },
+  'may-lose': { type: 'string', multiple: true },
+  'may-empty': { type: 'boolean' },
   wait: { type: 'boolean', short: 'w' },
   opt: { type: 'string', short: 'o' },
   history: { type: 'string' },
@@ -107,6 +111,8 @@ function parseShellOptions(args: string[]) {
 function applyOption(options: ShellOptions, name: keyof typeof OPTIONS, value = ''): string | undefined {
   if (name === 'force' || name === 'yes' || name === 'plan' || name === 'wait') options[name] = true;
   else if (name === 'no') options.answerNo = true;
+  else if (name === 'may-lose') options.mayLose = [...(options.mayLose ?? []), ...value.split(',')];
+  else if (name === 'may-empty') options.mayEmpty = true;
   else if (name === 'history') options.historySource = value;
   else if (name === 'display') {
     const display = DISPLAYS.find(candidate => candidate === value);

@@ -1,6 +1,7 @@
 /** What the set-up and the health check on a host, beyond the state of its copy. It changes nothing. */
 
 import { findRestoreCommand } from './archive-commands.ts';
+import { readClusterFile } from './cluster-file.ts';
 import { hasUsableData } from './data-folder.ts';
 import { listMisreadLines, readServerEnvironment, selectUnsaved } from './environment.ts';
 import { lacksRoleInclude } from './hand-start.ts';
@@ -26,6 +27,7 @@ export function auditHost(instance: Instance): Audit {
     cannotReadArchive: settings.archives && !unlessUnreadable(() => findRestoreCommand(instance)),
     variables: settings.archives ? Object.keys(readServerEnvironment(instance)) : [],
     misreadLines: listMisreadLines(instance),
+    clusterSettings: readClusterFile(instance),
     address: readOwnEntry()?.address,
   };
 }

@@ -38,6 +38,13 @@ const locateFile = ({ configuration }: Instance): string => join(configuration, 
 export const identifySettings = (settings: ClusterSettings): string =>
   createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16);
 
+/** The settings that a cluster has written. The file outlasts the removal of its resource, and an upgrade copies it to the new version. */
+export function readClusterFile(instance: Instance): ClusterSettings {
+  const path = locateFile(instance);
+  const isOfCluster = unlessUnreadable(() => readText(path))?.startsWith(HEADER);
+  return isOfCluster ? Object.fromEntries(readSettingsFile(path)) : {};
+}
+
 function checkPlace(instance: Instance): void {
   const path = locateFile(instance);
   if (readText(path)?.startsWith(HEADER) === false)

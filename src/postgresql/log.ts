@@ -1,7 +1,7 @@
 /** The agent writes its decisions to the log of the server, between the lines that they cause. */
 import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { describeError } from '../core/base/failure.ts';
-import { hideInText } from '../core/model/secrets.ts';
+import { hideForDisplay } from '../core/model/secrets.ts';
 import type { Context } from './context.ts';
 import type { Instance } from './instance.ts';
 
@@ -26,7 +26,7 @@ export function readLogEnd(instance: Instance): readonly string[] {
     const position = Math.max(0, fstatSync(descriptor).size - MAX_LOG_BYTES);
     const text = buffer.toString('utf8', 0, readSync(descriptor, buffer, { position }));
     const lines = text.match(/[^\n]+/g) ?? [];
-    return lines.slice(position > 0 ? 1 : 0).map(line => hideInText(line.replace(/\p{Cc}/gu, ' ')));
+    return lines.slice(position > 0 ? 1 : 0).map(line => hideForDisplay(line.replace(/\p{Cc}/gu, ' ')));
   } finally {
     closeSync(descriptor);
   }

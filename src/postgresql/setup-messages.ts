@@ -175,6 +175,8 @@ const AUDIT = SETTINGS_AUDIT.extend({
   variables: TEXTS,
   /** Such as `FILE, line 2`. */
   misreadLines: TEXTS,
+  /** The values in conf.d/cluster.conf. */
+  clusterSettings: maybe(dictionary(ANY_TEXT)),
   /** The address of the host's first link. Absent if corosync.conf does not name the host. */
   address: maybe(ANY_TEXT),
 });

@@ -240,6 +240,10 @@ export function publishConsumers(
   }
   return attempt(async () => {
     await cluster.publish({ archive, archiver: asPrimary && describeArchiver(instance, asPrimary) });
-    await cluster.publish({ slots: describeSlots(instance, peers, servers) });
+
+    // A demoted or restarted primary keeps its list until it has a successor: a change that promotes another node is judged by it.
+    const hasPrimary = asPrimary !== undefined || peers.some(({ state }) => state === 'primary');
+    const awaitsPromotion = !hasPrimary && record?.primary === context.node;
+    if (!awaitsPromotion) await cluster.publish({ slots: describeSlots(instance, peers, servers) });
   });
 }

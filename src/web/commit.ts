@@ -1,9 +1,10 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
-import { type Admission, admit, type Consent } from '../client/admission.ts';
+import { type Admission, type AdmissionClient, admit, isForceable } from '../client/admission.ts';
 import { inspectChange } from '../client/inspections.ts';
+import { querySlots, readReportedTables } from '../client/primary-facts.ts';
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
-import { checkReportedSettings, checkReportedTables, runTrial } from '../client/standby-trial.ts';
+import { checkReportedSettings, runTrial } from '../client/standby-trial.ts';
 import { writeChange } from '../client/write-change.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { performCall } from '../core/cib/perform-call.ts';
@@ -42,12 +43,31 @@ export interface CommitOptions {
   readonly reason?: string | undefined;
   /** If present, the change is committed despite its refusals. */
   readonly force?: string | undefined;
+  /** The names of logical slots, with commas. */
+  readonly mayLose?: string | undefined;
+  readonly mayEmpty?: string | undefined;
 }
+
+export const readConsent = ({ force, mayLose, mayEmpty }: CommitOptions) => ({
+  isForced: force !== undefined,
+  mayLose: mayLose?.split(','),
+  mayEmpty: mayEmpty !== undefined,
+});
+
+export const createPrimaryQuery =
+  (caller: Caller, options: { readonly isPreview: boolean }): AdmissionClient['queryPrimary'] =>
+  async change => {
+    const client = createWebClient(caller);
+    return {
+      slots: await querySlots(client, change, options),
+      tables: await readReportedTables(client, change),
+    };
+  };
 
 export async function admitChange(
   caller: Caller,
   change: Change & PlanOptions,
-  consent: Consent = {},
+  options: CommitOptions = { plan: '' },
 ): Promise<Admission> {
   const { durations } = caller.history.journal;
   const { agents, ...proposal } = await caller.queryPlanner(readPlanningCib(caller), 'prepare', {
@@ -57,7 +77,9 @@ export async function admitChange(
   requireValidPlan(proposal.plan);
 
   const { request } = createWebClient(caller);
-  return admit({ request, inspect: () => listHostFindings(caller, agents) }, proposal, consent);
+  const inspect = () => listHostFindings(caller, agents);
+  const queryPrimary = createPrimaryQuery(caller, { isPreview: options.plan !== undefined });
+  return admit({ request, inspect, queryPrimary }, proposal, readConsent(options));
 }
 
 export function requireValidPlan({ problems }: Plan): void {
@@ -78,7 +100,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   const { steps = [] } = change;
   // A user who can only read must not fill the history with refused requests.
   requireAnyWriteAccess(caller);
-  const admission = await admitChange(caller, change, { isForced: options.force !== undefined });
+  const admission = await admitChange(caller, change, options);
   const { plan, write } = admission;
   refuseHiddenValues(caller, write);
   if (options.plan !== undefined) {
@@ -112,12 +134,8 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
 
 function createRefusal({ obstacles }: Admission): ApiError {
   const problems = obstacles.map(({ object, message }) => ({ object, message }));
-  return new ApiError(
-    409,
-    'risk',
-    'The change is refused, and nothing was changed. ?force overrides that',
-    problems,
-  );
+  const advice = obstacles.every(isForceable) ? '?force overrides that' : '?mayEmpty accepts the loss';
+  return new ApiError(409, 'risk', `The change is refused, and nothing was changed. ${advice}`, problems);
 }
 
 export function requireToken(plan: Plan, token: string | undefined): void {
@@ -200,13 +218,11 @@ export async function recordCommit(caller: Caller, { plan, steps, reason }: Comm
 
 const STOP_MARGIN_MS = 120_000;
 
-/** Throws if the restart would empty a table, or if a setting would keep all copies from starting again. Without a fit standby there is no trial. */
+/** Throws if a setting would keep all copies from starting again. Without a fit standby there is no trial. */
 async function tryStandbyFirst(caller: Caller, status: ClusterStatus, resource: string): Promise<void> {
   const client = createWebClient(caller);
   for (const database of listRunningDatabases(status, [resource])) {
-    const refusal =
-      (await checkReportedTables(client, database)) ?? (await checkReportedSettings(client, database));
-    const result = refusal ?? (await runTrial(client, database));
+    const result = (await checkReportedSettings(client, database)) ?? (await runTrial(client, database));
     if (isExpectedFailure(result)) throw new ApiError(409, 'trial-failed', result.message);
   }
 }

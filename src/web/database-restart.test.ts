@@ -16,7 +16,7 @@ property shop-record: shop-server_REPL_INFO="system=7 generation=4 primary=node1
 `;
 
 /** Restarts a database whose primary has this report. Returns the reply, and the targets that were stopped. */
-async function restartDatabase(context: TestContext, report: object) {
+async function restartDatabase(context: TestContext, report: object, query = '') {
   const simulation = new SteeredCluster(1, createCib(DATABASE));
   simulation.run(60_000);
   const { call, settle } = await startServer(context, simulation);
@@ -37,7 +37,9 @@ async function restartDatabase(context: TestContext, report: object) {
   simulation.observers.add(() => {
     for (const request of listRestartRequests(readCib(node))) stopped.add(request.node ?? 'all copies');
   });
-  const reply = await call('POST changes', { body: { steps: [{ verb: 'restart', subject: 'shop' }] } });
+  const reply = await call(`POST changes${query}`, {
+    body: { steps: [{ verb: 'restart', subject: 'shop' }] },
+  });
   return { reply, stopped: [...stopped] };
 }
 
@@ -55,8 +57,14 @@ test('no copy stops while the primary cannot reload its settings', async context
 });
 
 test('no copy stops while an unlogged table can have rows', async context => {
-  const { reply, stopped } = await restartDatabase(context, { mayHaveUnloggedRows: true });
+  const { reply, stopped } = await restartDatabase(context, { mayHaveUnloggedRows: true }, '?force');
   assert.equal(reply.status, 409);
-  assert.match(reply.body.message, /unlogged tables.*--may-empty/);
+  assert.match(reply.body.message, /\?mayEmpty/);
+  assert.match(reply.body.problems[0].message, /unlogged tables/);
   assert.deepEqual(stopped, []);
+});
+
+test('?mayEmpty gives those rows up', async context => {
+  const { stopped } = await restartDatabase(context, { mayHaveUnloggedRows: true }, '?mayEmpty');
+  assert.deepEqual(stopped, ['node2', 'all copies']);
 });

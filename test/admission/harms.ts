@@ -204,6 +204,31 @@ location drbd-fence-by-handler-r0-db db rule $role=Promoted -inf: #uname ne a`,
   },
 };
 
+const DATABASE = `node 1: a attributes master-shop-server=1000; node 2: b attributes master-shop-server=100
+${definePair('shop', 'ocf:pacemaker:PostgreSQL')}`;
+
+/** As the agent of the primary on a. */
+const publish = (name, value) => cluster => {
+  cluster.request(cluster.node('a'), { kind: 'attribute', operation: 'update', name, value });
+  cluster.run(5000);
+};
+
+const MOVED_PRIMARY = withLines(
+  { present: DATABASE, ...adding('location away shop role=Promoted -inf: a') },
+  {
+    'node fence': 'node fence a',
+    'node standby': 'node standby a',
+    'resource ban': 'resource ban shop a',
+    'resource move': 'resource move shop b',
+    'resource restart': 'resource restart shop a',
+    'POST /nodes/{name}/fence': 'POST nodes/a/fence',
+    'POST /nodes/{name}/standby': 'POST nodes/a/standby',
+    'POST /resources/{id}/ban': 'POST resources/shop/ban?node=a',
+    'POST /resources/{id}/move': 'POST resources/shop/move?node=b&role=Promoted',
+    'POST /resources/{id}/restart': 'POST resources/shop/restart?node=a',
+  },
+);
+
 const OF_STATUS = {
   'no-quorum': {
     present: SERVICES,
@@ -221,12 +246,33 @@ const OF_STATUS = {
     rewrite: showPreviousRelease,
     sentence: /the release on c would ignore this role/,
   },
-  'primary-restart': {
-    present: `node 1: a attributes master-shop-server=1000; ${definePair('shop', 'ocf:pacemaker:PostgreSQL')}`,
-    sentence: /a restart on a would move the primary of shop/,
+  // The drill, the roll and the shell's drain need ssh. `src/planning/procedures/move-findings.test.ts` has them.
+  'left-slot': {
+    ...MOVED_PRIMARY,
+    arrange: publish('shop-server-wal-slots', 'held: feed'),
+    sentence: /the logical slot feed of shop would stay behind on a.*--may-lose feed/,
     lines: {
-      'resource restart': 'resource restart shop a',
-      'POST /resources/{id}/restart': 'POST resources/shop/restart?node=a',
+      ...MOVED_PRIMARY.lines,
+      'resource switchover': 'resource switchover shop b',
+      'POST /nodes/{name}/drain': 'POST nodes/a/drain',
+      'POST /resources/{id}/switchover': 'POST resources/shop/switchover?node=b',
+    },
+  },
+  // A procedure first waits a minute for the copy.
+  'uncopied-slot': {
+    ...MOVED_PRIMARY,
+    arrange: publish('shop-server-wal-slots', 'held: feed (copies on: -)'),
+    sentence: /has no copy of it yet.*--may-lose feed/,
+  },
+  'restarted-tables': {
+    present: DATABASE,
+    added: definePair('shop', 'ocf:pacemaker:PostgreSQL params pgdata=/new'),
+    arrange: publish('shop-server-report', '{"mayHaveUnloggedRows":true}'),
+    sentence: /empties the unlogged tables.*--may-empty/,
+    lines: {
+      'resource param': 'resource param shop-server set pgdata /new',
+      'resource restart': 'resource restart shop',
+      'POST /resources/{id}/restart': 'POST resources/shop/restart',
     },
   },
   'confirmed-member': {

@@ -6,14 +6,63 @@ import { DATA, SLOW_MS } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
 
 const RESTART = 'crm resource restart postgresql';
-const RESTART_BY_API = `curl -s -H "Authorization: Bearer $(pacemaker-web --show-address | sed 's/.*key=//')" \\
-  -d '{"steps":[{"verb":"restart","subject":"postgresql"}]}' http://127.0.0.1:7630/api/v1/changes`;
+const callApi = (path: string) =>
+  `curl -s -X POST -H "Authorization: Bearer $(pacemaker-web --show-address | sed 's/.*key=//')" http://127.0.0.1:7630/api/v1/${path}`;
+const RESTART_BY_API = callApi('resources/postgresql/restart');
 
 const setOnAll = (hosts: Hosts, line: string) =>
   hosts.writeFile('/etc/postgresql/15/main/conf.d/new.conf', `${line}\n`);
 
 const awaitWrite = ({ client }: DatabaseSite, begin = Date.now()) =>
   waitUntil('the client writes', async () => client.readWrites().at(-1)?.time > begin, SLOW_MS);
+
+const SLOT_REFUSAL = /the logical slot feed of postgresql would stay behind.*--may-lose feed accepts that/;
+const TABLE_WARNING = /empties the unlogged tables/;
+
+/** A script can create a slot or a table just before its command, so there is no pause. */
+async function expectGuardedMoves(site: DatabaseSite): Promise<void> {
+  const createSlot = (node: string, name = 'feed') =>
+    site.query(node, `SELECT pg_create_logical_replication_slot('${name}', 'pgoutput')`);
+  const dropSlots = (node: string) =>
+    site.query(
+      node,
+      "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE plugin > ''",
+    );
+
+  const [first, second] = await site.expectWhole();
+  await site.query(first, 'CREATE UNLOGGED TABLE baskets AS SELECT 1');
+  assert.match(await site.run('node1', `${RESTART} --force`, 1), /baskets.*--may-empty/);
+
+  await createSlot(first);
+  for (const command of [
+    `node standby ${first}`,
+    `resource ban postgresql ${first}`,
+    `resource restart postgresql ${first}`,
+    `cluster drill service postgresql-server -y`,
+  ])
+    assert.match(await site.run('node1', `crm ${command}`, 1), SLOT_REFUSAL);
+  assert.match(await site.run('node2', callApi(`nodes/${first}/standby`)), SLOT_REFUSAL);
+  assert.deepEqual(await site.expectWhole(), [first, second]);
+  await dropSlots(first);
+
+  for (const [move, cleanup] of [
+    ['node standby SOURCE', 'node online SOURCE'],
+    ['resource move postgresql TARGET', 'resource clear postgresql'],
+    ['resource switchover postgresql TARGET', 'resource clear postgresql'],
+  ]) {
+    const [source, target] = await site.expectWhole();
+    const format = (command: string) =>
+      `crm -w ${command.replace('SOURCE', source).replace('TARGET', target)}`;
+    await site.query(source, 'INSERT INTO baskets SELECT 1');
+    await createSlot(source);
+    assert.match(await site.run('node1', format(move), 1), SLOT_REFUSAL);
+
+    assert.match(await site.run('node1', `${format(move)} --may-lose feed`), TABLE_WARNING);
+    await site.run('node1', format(cleanup));
+    assert.deepEqual(await site.expectWhole(), [target, source]);
+    await dropSlots(source);
+  }
+}
 
 for (const servers of [2, 3])
   testOnHosts(
@@ -28,7 +77,6 @@ for (const servers of [2, 3])
       const start = await readStart();
 
       assert.match(await site.run('node1', `${RESTART} node9`, 1), /node9 does not exist/);
-      assert.match(await site.run('node1', `${RESTART} ${primary}`, 1), /would move the primary/);
       await site.run('node1', `${RESTART} ${standby}`);
       assert.equal(await readStart(), start);
       const [, successor] = await site.expectWhole();
@@ -51,13 +99,14 @@ for (const servers of [2, 3])
       await awaitWrite(site);
       assert.equal(await readStart(), start);
 
-      await setOnAll(hosts, "shared_preload_libraries = 'pg_stat_statements'");
+      await setOnAll(hosts, "shared_preload_libraries = 'pg_stat_statements'\nwal_level = logical");
       await site.run('node1', 'crm resource cleanup postgresql');
       await site.expectWhole();
       assert.match(await site.run('node1', RESTART), /on the standby node\d first/);
       await site.expectWhole();
       for (const node of site.nodes)
         assert.equal(await site.query(node, 'SHOW shared_preload_libraries'), 'pg_stat_statements');
+      if (servers === 2) await expectGuardedMoves(site);
       assert.deepEqual(hosts.readFencedHosts(), []);
     },
     [DATA],

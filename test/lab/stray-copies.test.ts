@@ -87,15 +87,11 @@ testOnHosts(
     const shop = await createShop(hosts);
     const run = (command: string) => hosts.execute('node1', command);
 
-    await context.test('a switchover refuses the target, until the copy there has ended', async () => {
+    await context.test('a switchover names the copy on its target, and stops it', async () => {
       await shop.startStray('node2');
-      const refusal = await run('! crm resource switchover shop node2 2>&1');
-      const [, remedy] =
-        /store runs on node2 outside the cluster.*"(systemctl[^"]+)"/.exec(refusal) ?? assert.fail(refusal);
-      await shop.expectOn('node1');
-
-      await hosts.execute('node2', remedy);
-      await run('crm resource switchover shop node2 --watch 0');
+      await run('crm cluster health || true');
+      const output = await run('crm resource switchover shop node2 --watch 0 2>&1');
+      assert.match(output, /store runs on node2 outside the cluster/);
       await shop.expectOn('node2');
     });
 

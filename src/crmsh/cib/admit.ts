@@ -5,6 +5,7 @@ import {
   type Admitted,
   admit,
   type Consent,
+  isForceable,
   type Proposal,
 } from '../../client/admission.ts';
 import { formatList } from '../../core/base/text.ts';
@@ -24,6 +25,8 @@ export interface Change extends Pick<Proposal, 'write' | 'isWrittenLater'> {
   readonly steps?: readonly Step[];
   /** Otherwise a command names each standby, ban or maintenance that it ends. */
   readonly isFromText?: boolean;
+  /** The user only looks at the plan. */
+  readonly isPreview?: boolean;
   /** Replaces the inspection of the whole change. */
   readonly inspect?: AdmissionClient['inspect'];
 }
@@ -42,7 +45,13 @@ const isExempt = ({ options, environment }: Session): boolean =>
 export const createAdmissionClient = (session: Session, change: Change): AdmissionClient => ({
   request: request => session.request(request),
   inspect: change.inspect ?? (() => inspectChange(session, change)),
+  queryPrimary: createPrimaryQuery(session, { isPreview: change.isPreview ?? false }),
 });
+
+export const createPrimaryQuery =
+  (session: Session, options: { readonly isPreview: boolean }): AdmissionClient['queryPrimary'] =>
+  async change =>
+    (await import('./primary-facts.ts')).queryPrimary(session, change, options);
 
 /** A constraint can shorten the stop of a resource by a ticket, or let it move without its files. Other changes do not even load the inspection. */
 const INSPECTED_SECTIONS = [
@@ -74,10 +83,13 @@ export async function admitPlan(
   if (plan.problems.length > 0) return undefined;
 
   const isForced = session.options.force || consent.isForced === true;
-  const admission = await admit(createAdmissionClient(session, change), change, { ...consent, isForced });
+  const { mayLose, mayEmpty } = session.options;
+  const client = createAdmissionClient(session, change);
+  const admission = await admit(client, change, { ...consent, isForced, mayLose, mayEmpty });
   if (!admission.isAdmitted) {
     for (const { message } of admission.obstacles) session.error(message);
-    session.error('nothing was changed; "crm --force" overrides a refusal');
+    const advice = admission.obstacles.every(isForceable) ? '; "crm --force" overrides a refusal' : '';
+    session.error(`nothing was changed${advice}`);
     return undefined;
   }
 
@@ -116,9 +128,11 @@ export async function checkRefusals(
   before: XmlElement,
   after: XmlElement,
 ): Promise<boolean> {
-  const change = { before, after, write: WRITE_OF_TOOL };
-  const { plan, findings } = await judge(session, change);
-  return (await admitPlan(session, { ...change, plan, findings: selectRefusals(findings) })) !== undefined;
+  const change = { before, after, write: undefined, isWrittenLater: true };
+  const { findings, ...judged } = await judge(session, change);
+  return (
+    (await admitPlan(session, { ...change, ...judged, findings: selectRefusals(findings) })) !== undefined
+  );
 }
 
 async function judge(session: Session, { before, after, steps }: Change): Promise<JudgedPlan> {

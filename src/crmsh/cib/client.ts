@@ -19,11 +19,7 @@ import { withInterruption } from './interruption.ts';
 
 export const PLAN_OPTION = { plan: { type: 'boolean' } } as const;
 export const WAIT_OPTIONS = { ...PLAN_OPTION, timeout: { type: 'string' } } as const;
-export const MOVE_OPTIONS = {
-  ...WAIT_OPTIONS,
-  watch: { type: 'string' },
-  'may-lose': { type: 'string', multiple: true },
-} as const;
+export const MOVE_OPTIONS = { ...WAIT_OPTIONS, watch: { type: 'string' } } as const;
 export const MAY_STOP_OPTION = { 'may-stop': { type: 'string', multiple: true } } as const;
 
 export function parseTimeout(text: string | undefined, option = '--timeout'): number | Failure {
@@ -38,14 +34,6 @@ export function parseWatchTime(text: string | undefined, defaultMs: number): num
   return watchMs !== undefined && watchMs >= 0
     ? watchMs
     : failWith(`--watch needs a time such as 30s or 5min, not "${text}"`);
-}
-
-/** Returns whether the procedure may begin. Only a terminal gets a question: a script keeps its exit status. */
-export async function confirmTargets(session: Session, warnings: readonly string[]): Promise<boolean> {
-  for (const warning of warnings) session.warn(warning);
-  if (warnings.length === 0 || !session.io.isTerminal || session.promptUser === undefined) return true;
-  session.writeLine('If you have repaired that, "crm cluster health" checks the nodes again.');
-  return (await session.confirm('Continue')) || session.error('nothing was changed');
 }
 
 export const requireLiveCluster = (session: Session): boolean =>

@@ -37,7 +37,8 @@ export async function planCommand(
   const durations = await queryDurations(session);
   const judged = judgePlan({ cib, ...hostTime() }, changed, { effort: 'brief', durations });
   const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
-  const admitted = await admitPlan(session, { ...judged, before: cib, after: changed, write, isFromText });
+  const change = { before: cib, after: changed, write, isFromText, isPreview: token === undefined };
+  const admitted = await admitPlan(session, { ...judged, ...change });
   if (admitted === undefined) return false;
 
   const { plan } = admitted;

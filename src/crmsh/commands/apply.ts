@@ -27,7 +27,7 @@ import { hostTime } from '../../system/clock.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import { checkChangedAgents } from '../agents/check.ts';
 import { createProviderLookup } from '../agents/installed.ts';
-import { createAdmissionClient } from '../cib/admit.ts';
+import { createAdmissionClient, createPrimaryQuery } from '../cib/admit.ts';
 import { withClient } from '../cib/client.ts';
 import { readSource } from '../cib/load.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
@@ -72,6 +72,8 @@ export async function runApply(session: Session, words: readonly string[]): Prom
   const isCheck = check || plan;
   const outcome = await applyToCluster(session, source, {
     isCheck,
+    mayLose: session.options.mayLose,
+    mayEmpty: session.options.mayEmpty,
     allowed: RISK_KINDS.filter(kind => kinds.includes(kind)),
     // That refusal names `--force`. A saved `force=yes` must not let a pipeline pass the others.
     waives: cause => cause === 'no-quorum' && session.options.force,
@@ -96,10 +98,13 @@ async function applyToCluster(
   let outcome: ApplyOutcome | undefined;
   await withClient(session, async client => {
     const durations = await queryDurations(session);
+    const queryPrimary = createPrimaryQuery(session, { isPreview: options.isCheck });
     const request = {
       ...options,
-      prepare: (input: ScheduleInput) =>
-        prepare(session, input, { text, findProvider: createProviderLookup(session) }, { durations }),
+      prepare: async (input: ScheduleInput) => {
+        const file = { text, findProvider: createProviderLookup(session) };
+        return { ...(await prepare(session, input, file, { durations })), queryPrimary };
+      },
     };
     outcome = await applyFile({ ...client, report: line => session.info(line.trim()) }, request);
     return true;

@@ -20,7 +20,7 @@ export async function runHostScript(
   session: Session,
   name: string,
   values: Values,
-  options: { readonly isPlan: boolean; readonly mayEmpty: boolean },
+  options: { readonly isPlan: boolean },
 ): Promise<boolean> {
   if (name === 'redis' || name === 'galera') {
     const { setUpServers } = await import('../databases/set-up.ts');

@@ -31,11 +31,6 @@ interface MetaAttribute {
   readonly promotable?: true;
 }
 
-async function confirmEndOfPrimaries(session: Session, ids: readonly string[]): Promise<boolean> {
-  const { confirmUnloggedTables } = await import('../postgresql/unlogged-tables.ts');
-  return confirmUnloggedTables(session, ids);
-}
-
 /** Creates a command that sets a meta attribute of resources. */
 const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Command => ({
   usage: 'RSC …',
@@ -45,8 +40,6 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
-    const endsPrimary = ['Stopped', 'Unpromoted'].includes(metaAttribute.value);
-    if (endsPrimary && !(await confirmEndOfPrimaries(session, ids))) return false;
     return changeMetaAttribute(session, ids, metaAttribute);
   },
   complete: listResources,
@@ -278,7 +271,7 @@ export const RESOURCE_LEVEL: Level = {
       help: `With a node, restarts only the copy of a clone on that node. An address or a primary that is there moves to another copy.
 For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
 if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
-unless --may-empty gives them up. The node of its primary is refused: run a switchover first.`,
+unless --may-empty gives them up. On the node of its primary, the restart moves the primary.`,
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words: [, ...operands] }) =>

@@ -1,13 +1,13 @@
 /** `crm resource restart`. */
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { admitCommand } from '../cib/admit.ts';
 import { runTool } from '../cib/tool.ts';
-import { auditPrimaries } from '../postgresql/audits.ts';
+import { auditPrimaries } from '../hosts/postgresql-jobs.ts';
 import { tryStandbyFirst } from '../postgresql/restart.ts';
-import { checkTablesForRestart, MAY_EMPTY } from '../postgresql/unlogged-tables.ts';
 import type { Session } from '../session/session.ts';
 
 interface Targets {
@@ -34,27 +34,22 @@ async function readTargets(session: Session, words: readonly string[]): Promise<
 }
 
 export async function restartResources(session: Session, words: readonly string[]): Promise<boolean> {
-  const mayEmpty = words.includes(MAY_EMPTY);
-  const operands = words.filter(word => word !== MAY_EMPTY);
-  const names = operands.filter(word => word !== '--force' && word !== '-F');
+  const names = words.filter(word => word !== '--force' && word !== '-F');
   if (names.length === 0) return session.error('usage: restart {RSC … | RSC NODE}');
-  const isForced = session.options.force || names.length < operands.length;
+  const isForced = session.options.force || names.length < words.length;
   const targets = session.accept(await readTargets(session, names));
   if (targets === undefined) return false;
   const { ids, node } = targets;
 
-  // The restart of a standby leaves the tables of its primary alone.
-  const primaries = (await auditPrimaries(session, ids)).filter(
-    ({ primary }) => primary === (node ?? primary),
-  );
-  for (const primary of primaries)
-    if (!(await checkTablesForRestart(session, primary, { mayEmpty }))) return false;
+  // A refusal must not show only after the first restart.
+  for (const id of ids)
+    if (!(await admitCommand(session, { verb: 'restart', subject: stripInstanceNumber(id), node })))
+      return false;
 
+  // While one copy restarts, the others keep running.
+  const primaries = node === undefined ? await auditPrimaries(session, ids) : [];
   for (const id of ids) {
-    if (!(await admitCommand(session, { verb: 'restart', subject: id, node }))) return false;
-    // While one copy restarts, the others keep running.
-    const database =
-      node === undefined ? primaries.find(primary => id === primary.id || id === primary.server) : undefined;
+    const database = primaries.find(primary => id === primary.id || id === primary.server);
     if (database !== undefined && !(await tryStandbyFirst(session, database, { isForced }))) return false;
 
     const place = node === undefined ? [] : ['--node', node];

@@ -64,15 +64,13 @@ export function reportConditions(session: Session, conditions: readonly string[]
 async function runOnHosts(session: Session, words: readonly string[]): Promise<boolean> {
   if (words.some(word => word.startsWith('--token')))
     return session.error(`the plan of ${words[0]} has no token`);
-  const flags = words[0] === 'postgresql' ? ['--plan', '--may-empty'] : ['--plan'];
-  const call = session.accept(parseCall(words.filter(word => !flags.includes(word))));
+  const call = session.accept(parseCall(words.filter(word => word !== '--plan')));
   const values = call && session.accept(readValues(call.name, call.template.parameters, call.values));
   if (call === undefined || values === undefined) return false;
 
   reportConditions(session, listInherent(call.template.conditions));
   return runHostScript(session, call.name, Object.fromEntries(values), {
     isPlan: words.includes('--plan'),
-    mayEmpty: words.includes('--may-empty'),
   });
 }
 

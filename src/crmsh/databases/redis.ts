@@ -5,9 +5,10 @@ import { REDIS } from '../../core/crm-language/recipes/redis.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { element, idOf } from '../../core/xml/element.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
+import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { chooseRedis, findRecord, nameRecord, RECORD_SET } from './redis-choice.ts';
-import { type Request, readPairs } from './request.ts';
+import type { Request } from './request.ts';
 import { findChangedValue } from './request-checks.ts';
 import { type DatabaseKind, inspectServers, runStep, type Server } from './servers.ts';
 

@@ -4,7 +4,8 @@ import type { Template } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import type { Starter } from '../../postgresql/setup-messages.ts';
-import { type Request, readPairs } from './request.ts';
+import { readPairs } from '../hosts/run-jobs.ts';
+import type { Request } from './request.ts';
 
 /** A repeated run changes no value. `present` has those of the existing resources, and `keys` names the ones to compare. */
 export function findChangedValue(

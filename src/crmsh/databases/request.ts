@@ -5,9 +5,10 @@ import type { Values } from '../../core/crm-language/recipes/parameter-types.ts'
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, child, idOf } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 
 export interface Host extends ClusterHost {
@@ -33,13 +34,6 @@ export interface DatabaseAgent {
   readonly provider: string;
   readonly type: string;
 }
-
-export const readPairs = (primitive: XmlElement): Values =>
-  Object.fromEntries(
-    childrenNamed(primitive, 'instance_attributes').flatMap(set =>
-      set.children.map(pair => [attribute(pair, 'name'), attribute(pair, 'value')]),
-    ),
-  );
 
 export async function queryStatus(session: Session): Promise<ClusterStatus | Failure> {
   const reply = await session.request({ kind: 'cib', operation: 'query' });

@@ -4,10 +4,10 @@ import { type Failure, failWith, isExpectedFailure } from '../../core/base/failu
 import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import type { Job, ServerFacts, Step } from '../../databases/job.ts';
+import { runJobs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 import type { Host, Request } from './request.ts';
 import type { Rivalry } from './request-checks.ts';
-import { runJobs } from './run-jobs.ts';
 
 export type Server<Facts extends ServerFacts = ServerFacts> = Host & Facts;
 

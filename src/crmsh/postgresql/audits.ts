@@ -1,22 +1,16 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
 import { isIP } from 'node:net';
-import type { RunningDatabase } from '../../client/standby-trial.ts';
-import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
-import { listRunningDatabases } from '../../core/health/running-databases.ts';
-import { AGENT } from '../../core/postgresql/attributes.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
-import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { GLANCE } from '../../observation/observe.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { HostFacts, Starter } from '../../postgresql/setup-messages.ts';
-import { hostTime } from '../../system/clock.ts';
 import { normalizeAddress } from '../../system/normalize-address.ts';
-import { readPairs } from '../databases/request.ts';
 import { BOOT_DANGER, describeDependents } from '../databases/request-checks.ts';
-import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { auditCopies } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
-import { type Copy, runSetup } from './database.ts';
+import type { Copy } from './database.ts';
 import {
   type Audited,
   compareFurtherSettings,
@@ -52,17 +46,6 @@ export function describeStarter(starter: Starter): readonly string[] {
     ...describeDependents(starter),
   ];
 }
-
-const auditCopies = (
-  session: Session,
-  hosts: readonly ClusterHost[],
-  { xml }: ResourceStatus,
-  limits = GLANCE,
-) =>
-  runSetup(session, hosts, () => ({ ...readPairs(xml), audits: true }), {
-    ...limits,
-    purpose: 'check PostgreSQL',
-  });
 
 const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => [
   ...problems,
@@ -142,37 +125,4 @@ export async function auditDatabases(
     for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
     for (const text of compareFurtherSettings(copies)) session.info(`${id}: ${text}`);
   }
-}
-
-export interface AuditedPrimary extends RunningDatabase {
-  readonly facts: (Audited & HostFacts) | Failure;
-}
-
-/** Audits the primaries of the databases among these resources, before a command stops them. */
-export async function auditPrimaries(
-  session: Session,
-  ids: readonly string[],
-  limits = GLANCE,
-): Promise<readonly AuditedPrimary[]> {
-  if (session.usesCibFile) return [];
-  // The command itself reports a missing cluster. The whole CIB can be large.
-  const xpath = `/cib/configuration/resources/clone/primitive[@type='${AGENT.type}']`;
-  if (!(await session.request({ kind: 'cib', operation: 'query', xpath })).ok) return [];
-  const reply = await session.request({ kind: 'cib', operation: 'query' });
-  if (!reply.ok || reply.output === undefined) return [];
-  const primaries: AuditedPrimary[] = [];
-  const status = readClusterStatus({ cib: reply.output, ...hostTime() });
-  for (const { id, server, primary, instance } of listRunningDatabases(status, ids)) {
-    const hosts = await selectHosts(session, [primary]);
-    const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance, limits);
-    for (const facts of isExpectedFailure(copies) ? [copies] : copies)
-      primaries.push({ id, server, primary, facts });
-  }
-  return primaries;
-}
-
-/** Only a terminal gets the question: a script keeps its exit status. */
-export async function confirmOnTerminal(session: Session, question: string): Promise<boolean> {
-  if (!session.io.isTerminal || session.promptUser === undefined) return true;
-  return (await session.confirm(question)) || session.error('nothing was changed');
 }

@@ -7,11 +7,9 @@ import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
 import { createRecordWrite, type DatabaseRecord, findRecord } from '../../core/postgresql/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import type { GLANCE } from '../../observation/observe.ts';
-import { type HostFacts, parseHostFacts, type SetupJob } from '../../postgresql/setup-messages.ts';
+import type { HostFacts } from '../../postgresql/setup-messages.ts';
 import { type Host, type Request, readRequest } from '../databases/request.ts';
-import { runJobs } from '../databases/run-jobs.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 
 export type Values = Readonly<Record<string, string>>;
@@ -37,28 +35,6 @@ export async function readDatabase(session: Session, values: Values): Promise<Da
   if (keepsOld === undefined) return failWith('keep must be true or false');
   if (!keepsOld && request.replaced.length === 0) return failWith('keep=false needs the nodes of replace=');
   return { ...request, record: findRecord(request.status, request.server), keepsOld };
-}
-
-export async function runSetup<Target extends ClusterHost>(
-  session: Session,
-  hosts: readonly Target[],
-  createJob: (host: Target) => SetupJob,
-  { purpose = 'set up PostgreSQL', ...limits }: { readonly purpose?: string } & Partial<typeof GLANCE> = {},
-): Promise<readonly (Target & HostFacts)[] | Failure> {
-  const outputs = await runJobs(session, hosts, createJob, {
-    command: 'postgresql-agent setup',
-    purpose,
-    ...limits,
-  });
-  if (isExpectedFailure(outputs)) return outputs;
-
-  const copies: (Target & HostFacts)[] = [];
-  for (const [i, host] of hosts.entries()) {
-    const facts = parseHostFacts(host.name, outputs[i] ?? '');
-    if (isExpectedFailure(facts)) return facts;
-    copies.push({ ...facts, ...host });
-  }
-  return copies;
 }
 
 /** Fails if the record has changed since it was read. */

@@ -1,14 +1,8 @@
 /** `crm script run postgresql replace=NODE` without a primary: gives up a copy that is a conflict. */
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
-import {
-  type Database,
-  describeReplacement,
-  giveUpCopies,
-  listOnlineHosts,
-  NEW_BACKUP,
-  runSetup,
-} from './database.ts';
+import { type Database, describeReplacement, giveUpCopies, listOnlineHosts, NEW_BACKUP } from './database.ts';
 import { listConflictObstacles } from './obstacles.ts';
 import { watchCopies } from './watch-copies.ts';
 

@@ -6,10 +6,7 @@ import { performCall } from '../../core/cib/perform-call.ts';
 import { createRestartEnd, listRestartRequests } from '../../core/cib/restart-request.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { withAttribute, withChildren } from '../../core/xml/element.ts';
-import { selectRefusals } from '../../planning/risks/finding.ts';
-import { findSideEffects } from '../../planning/side-effects.ts';
-import { restartResources } from '../commands/restart.ts';
-import { auditPrimaries } from './audits.ts';
+import { auditPrimaries } from '../hosts/postgresql-jobs.ts';
 import { tryStandbyFirst } from './restart.ts';
 
 const SERVER = 'postgresql-server';
@@ -154,24 +151,11 @@ test('a word that is no resource is refused before the first restart', async () 
 });
 
 for (const subject of ['postgresql', SERVER, `${SERVER}:0`])
-  test(`a restart of ${subject} is refused on the node of the primary, and on no other`, () => {
-    const { cib } = new DatabaseHosts();
-    const findRefusals = (node?: string) =>
-      selectRefusals(
-        findSideEffects({ cib, now: NOW }, cib, { steps: [{ verb: 'restart', subject, node }] }).findings,
-      );
-
-    assert.match(findRefusals('a')[0]?.message, /^a restart on a would move the primary of postgresql/);
-    assert.deepEqual(findRefusals('b'), []);
-    assert.deepEqual(findRefusals(), []);
+  test(`a restart of ${subject} on the primary's node changes nothing while an unlogged table has rows`, async () => {
+    const hosts = new DatabaseHosts();
+    hosts.copies.a.audit = { ...AUDIT, unloggedTables: ['baskets'] };
+    const { cib } = hosts;
+    const { errors } = await hosts.crm(`resource restart ${subject} a`);
+    assert.match(errors, /^ERROR: .*baskets.*--may-empty/);
+    assert.equal(hosts.cib, cib);
   });
-
-test("the shell changes nothing for a restart on the primary's node", async () => {
-  const hosts = new DatabaseHosts();
-  const { cib } = hosts;
-  const { session, takeErrors } = hosts.createSession();
-  session.options.force = false;
-  assert.equal(await restartResources(session, ['postgresql', 'a']), false);
-  assert.match(takeErrors(), /first run "crm resource switchover postgresql"/);
-  assert.equal(hosts.cib, cib);
-});

@@ -2,9 +2,10 @@
 import { checkReportedSettings, describeSettingErrors, runTrial } from '../../client/standby-trial.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import type { HostFacts } from '../../postgresql/setup-messages.ts';
+import { confirmOnTerminal } from '../cib/admit.ts';
 import { withClient } from '../cib/client.ts';
+import type { AuditedPrimary } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
-import { type AuditedPrimary, confirmOnTerminal } from './audits.ts';
 import { type Audited, describeRefusedRules } from './settings-findings.ts';
 
 /** The trial on a standby would miss an error that only the primary has. */

@@ -21,6 +21,7 @@ import {
 import { type ActionResult, OK } from '../../planning/procedures/decision.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import { markProcedure, reportResult, withClient } from '../cib/client.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import {
   type Copy,
@@ -29,7 +30,6 @@ import {
   giveUpCopies,
   listOnlineHosts,
   recordPrimary,
-  runSetup,
   type Values,
 } from './database.ts';
 import { watchCopies } from './watch-copies.ts';
@@ -164,7 +164,7 @@ export async function restoreDatabase(
       if (step === 'finish') warnOfArchiveMode(session, goal, facts);
       if (isPlan) return true;
       if (!(await session.confirm('Continue')))
-        return session.error('nothing was changed; "crm --force" confirms the plan');
+        return session.error('nothing was changed; "crm --yes" confirms the plan');
     }
     return carryOut(session, client, goal, facts);
   });

@@ -2,10 +2,10 @@
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { GLANCE } from '../../observation/observe.ts';
-import { readPairs } from '../databases/request.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
+import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
-import { runSetup } from './database.ts';
 
 export async function printServerLog(session: Session, { xml }: ResourceStatus, node: string): Promise<void> {
   const hosts = await selectHosts(session, [node]);

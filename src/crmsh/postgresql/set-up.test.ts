@@ -7,6 +7,8 @@ import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
+import { listDatabases } from '../../core/health/postgresql.ts';
+import { readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
 import type { HostFacts, SetupJob } from '../../postgresql/setup-messages.ts';
 import type { Database } from './database.ts';
 import { setUpDatabase } from './set-up.ts';
@@ -26,6 +28,18 @@ test('the first run warns of unlogged tables, admits addresses for names, and ac
     hosts.changes.slice(2).join(', '),
     'c: admit 192.0.2.1,192.0.2.2,192.0.2.3, a: take over, a: seek timeline, a: accept, b: take over, b: give up data, c: take over, c: accept',
   );
+});
+
+test('the first run keeps the settings that an earlier cluster has written, and prints no value', async () => {
+  const hosts = new DatabaseHosts({ text: NODES });
+  const clusterSettings = { archive_command: `push --key='$&' "%p" \\ # all`, archive_mode: 'on' };
+  hosts.copies.a.audit = { ...AUDIT, clusterSettings };
+  const { status, output, errors } = await hosts.crm(SET_UP);
+
+  assert.equal(status, 0, errors);
+  assert.deepEqual(readClusterSettings(listDatabases(hosts.status)[0].primitive.xml), clusterSettings);
+  assert.match(output, /cluster.conf on a: archive_command, archive_mode/);
+  assert.doesNotMatch(output + errors, /push/);
 });
 
 test('the set-up warns of a log among the data and of a misread variable, and continues', async () => {

@@ -5,28 +5,26 @@ import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
+import { quote } from '../../core/crm-language/words.ts';
+import { type ClusterSettings, SETTING_PREFIX } from '../../core/postgresql/cluster-settings.ts';
+import { formatFinding, selectRefusals } from '../../planning/risks/finding.ts';
+import { judgeUnloggedTables } from '../../planning/risks/unlogged-tables.ts';
 import type { SetupJob } from '../../postgresql/setup-messages.ts';
 import { configure } from '../databases/configure.ts';
-import { type Host, readPairs } from '../databases/request.ts';
+import type { Host } from '../databases/request.ts';
 import {
   findChangedValue,
   findFirstRunProblem,
   listRivals,
   type Rivalry,
 } from '../databases/request-checks.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
+import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { describeFork } from './audits.ts';
-import {
-  type Copy,
-  type Database,
-  describeReplacement,
-  recordPrimary,
-  runSetup,
-  type Values,
-} from './database.ts';
+import { type Copy, type Database, describeReplacement, recordPrimary, type Values } from './database.ts';
 import { isUnprepared, listSetupObstacles } from './obstacles.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
-import { describeUnloggedTables, refuseUnloggedRows } from './unlogged-tables.ts';
 import { watchCopies } from './watch-copies.ts';
 
 function findRequestProblem(database: Database, values: Values): string | undefined {
@@ -165,10 +163,14 @@ async function prepareHosts(
   return isExpectedFailure(stopped) ? stopped : true;
 }
 
-export interface SetupOptions {
-  readonly isPlan: boolean;
-  /** The rows of the unlogged tables are given up. */
-  readonly mayEmpty: boolean;
+/**
+ * Gives the settings to the primitive, whose statement precedes that of the clone. After a major upgrade the database is set up again.
+ * Without them, its agent would delete conf.d/cluster.conf, and an `archive_command` there would end.
+ */
+function addSettings(statements: string, settings: ClusterSettings): string {
+  const pairs = Object.entries(settings).map(([name, value]) => `${SETTING_PREFIX}${name}=${quote(value)}`);
+  if (pairs.length === 0) return statements;
+  return statements.replace(/\n(?=clone )/, () => ` meta ${pairs.join(' ')}\n`);
 }
 
 /** Checks everything before it stops a server. */
@@ -176,7 +178,7 @@ export async function setUpDatabase(
   session: Session,
   request: Database,
   values: Values,
-  { isPlan, mayEmpty }: SetupOptions,
+  isPlan: boolean,
 ): Promise<boolean | Failure> {
   const { parameters, record, primary } = request;
   const isNew = parameters === undefined;
@@ -188,30 +190,40 @@ export async function setUpDatabase(
   const surveyed = await survey(session, database, values);
   if (isExpectedFailure(surveyed)) return surveyed;
   const { source, copies } = surveyed;
-  // A later run never stops the primary.
-  const refusal = isNew && !mayEmpty ? refuseUnloggedRows(source) : undefined;
-  if (refusal !== undefined) return refusal;
+
+  // The first run restarts a server that the cluster does not have yet, so no plan shows that. A later run never stops the primary.
+  const tables = isNew ? (source.audit?.unloggedTables ?? []) : [];
+  const unlogged = judgeUnloggedTables({ id: database.id, ending: 'restart' }, tables, session.options);
+  const [refusal] = selectRefusals(unlogged);
+  if (refusal !== undefined) return failWith(refusal.message);
+
   const { pgdata, bindir } = source;
   const filled = fillTemplate('postgresql', SETUP, { ...values, pgdata, bindir });
   if (!filled.ok) return filled;
-  if (isNew && !(await configure(session, filled.text, { commits: false }))) return false;
+  const inherited = (isNew && source.audit?.clusterSettings) || {};
+  const text = addSettings(filled.text, inherited);
+  if (isNew && !(await configure(session, text, { commits: false }))) return false;
   const replaced = selectReplaced(database, source, copies);
   session.writeLine('all nodes: store a password for the replication, and admit the nodes in pg_hba.conf');
   for (const line of copies.filter(copy => needsStop(database, source, copy)).flatMap(describePreparation))
     session.writeLine(line);
   for (const copy of replaced) session.writeLine(describeReplacement(copy, database));
   if (isNew) session.write(`${source.name} becomes the primary, with this configuration:\n${filled.text}`);
-  const unlogged = isNew ? [describeUnloggedTables(source) ?? []].flat() : [];
+  // Only the names, because a value can have a password.
+  const names = Object.keys(inherited).join(', ');
+  if (names !== '')
+    session.writeLine(`It keeps the settings of conf.d/cluster.conf on ${source.name}: ${names}`);
   // Settings in the data folder arrive with the copy.
   const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
   const forks = isNew ? [] : replaced.flatMap(copy => describeFork(database.id, source, copy));
   const ofHosts = configured.flatMap(copy => listSettingWarnings(copy).map(text => `${copy.name}: ${text}`));
-  for (const text of [...ofHosts, ...compareSettings(configured), ...forks, ...unlogged]) session.warn(text);
+  const warnings = [...ofHosts, ...compareSettings(configured), ...forks, ...unlogged.map(formatFinding)];
+  for (const warning of warnings) session.warn(warning);
   if (isPlan) return true;
   if (!session.accept(await prepareHosts(session, database, surveyed))) return false;
   if (isNew) {
     if (!session.accept(await recordPrimary(session, database, source))) return false;
-    if (!(await configure(session, filled.text, { commits: true }))) return false;
+    if (!(await configure(session, text, { commits: true }))) return false;
   }
   return watchCopies(session, { ...database, parameters: { ...parameters, pgdata, bindir } });
 }

@@ -3,6 +3,7 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { holds } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { findRestoredNode, formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { warnOfArchive } from './audits.ts';
 import {
@@ -13,7 +14,6 @@ import {
   listOnlineHosts,
   NEW_BACKUP,
   recordPrimary,
-  runSetup,
 } from './database.ts';
 import { listTakeoverObstacles } from './obstacles.ts';
 import { listFailedStarts, watchCopies } from './watch-copies.ts';
@@ -65,7 +65,7 @@ async function askForConsent(session: Session, loss: string | undefined): Promis
   const [question, effect] =
     loss === undefined ? ['Continue', 'confirms the plan'] : ['Accept that loss', 'accepts the loss'];
   if (await session.confirm(question)) return undefined;
-  return failWith(`nothing was changed; "crm --force" ${effect}`);
+  return failWith(`nothing was changed; "crm --yes" ${effect}`);
 }
 
 /** A copy that cannot start is often the reason for the takeover. */

@@ -8,8 +8,9 @@ import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts'
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
+import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
-import { type Copy, type Database, runSetup } from './database.ts';
+import type { Copy, Database } from './database.ts';
 import { describeRefusedLogin } from './obstacles.ts';
 
 const WATCH_SECONDS = 180;

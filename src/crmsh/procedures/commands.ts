@@ -153,6 +153,7 @@ ${STATUS_HELP}`,
 const DRILL_OPTIONS_HELP = `-y, --yes        begin without a confirmation
 --stay           leave the services where the drill has moved them
 --may-stop RSC   accept that this service stops while the node is away; can be repeated
+${MAY_LOSE_HELP}
 ${TIMEOUT_HELP}
 
 Exit status: 0 passed and restored; 1 refused, and nothing was changed; 2 failed, or not restored; 130 interrupted.`;

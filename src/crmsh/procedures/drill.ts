@@ -1,5 +1,6 @@
 /** `cluster drill` and `cluster crash_test`: cause a fault, measure the recovery, and restore the cluster. */
 
+import { renewSlots } from '../../client/primary-facts.ts';
 import { type ProcedureResult, queryEvents } from '../../client/procedure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
@@ -27,6 +28,7 @@ import { runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions, runWithAnswers } from '../setup/arguments.ts';
 import { DrillRun, type DrillSetting } from './drill-run.ts';
+import { confirmMoves, readConsent } from './move-findings.ts';
 import { queryVotes } from './votes.ts';
 
 const FLAG = { type: 'boolean' } as const;
@@ -94,14 +96,19 @@ async function carryOut(session: Session, target: Target, options: Options): Pro
   return withClient(session, async client => {
     const run = await prepare(
       { session, client, timeoutMs, staysMoved: options.stay === true },
-      { ...target, mayStop: options['may-stop'] ?? [] },
+      { ...target, mayStop: options['may-stop'] ?? [], ...readConsent(session) },
     );
     if ('outcome' in run) return reportResult(session, run);
     printSteps(run);
+    if (!(await confirmMoves(session, { ...run.drill, asks: false }))) return false;
     if (options.plan) return true;
+
     const isConfirmed = await runWithAnswers(session, options.yes, () => session.confirm('Begin the drill'));
     if (!isConfirmed || client.isInterrupted())
       return session.error('not confirmed; nothing was changed (-y confirms)');
+
+    // The drill is planned again before its fault, and so sees a slot that is new.
+    await renewSlots(client, run.drill.primaries);
     const command = ['crm cluster drill', run.drill.kind, run.drill.subject ?? [], run.drill.node]
       .flat()
       .join(' ');

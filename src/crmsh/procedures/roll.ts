@@ -22,7 +22,7 @@ import {
   listServices,
 } from '../../planning/procedures/copies.ts';
 import { done, OK, stop } from '../../planning/procedures/decision.ts';
-import { describeSlotWait, requireSlots } from '../../planning/procedures/logical-slots.ts';
+import { isAwaitedSlot, requireAdmission } from '../../planning/procedures/move-findings.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import { formatRunner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import {
@@ -43,7 +43,6 @@ import {
 import type { RollGoal, RollOptions } from '../../planning/procedures/roll-steps.ts';
 import { ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
 import {
-  confirmTargets,
   MAY_STOP_OPTION,
   MOVE_OPTIONS,
   markProcedure,
@@ -57,7 +56,7 @@ import { queryDurations } from '../cib/plan.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
-import { listMovedDatabases, nameEmptiedTables } from './move.ts';
+import { confirmMoves, readConsent } from './move-findings.ts';
 import { identifyWork, RollHosts } from './roll-hosts.ts';
 import { type RollContext, runRoll } from './roll-turns.ts';
 import { queryVotes } from './votes.ts';
@@ -92,7 +91,7 @@ export async function rollCluster(session: Session, words: readonly string[]): P
     command,
     reboots: values.reboot === true,
     mayStop: values['may-stop'] ?? [],
-    mayLose: values['may-lose'],
+    ...readConsent(session),
     timeoutMs,
     watchMs,
   };
@@ -150,14 +149,19 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
     session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
   warnOfSkippedNodes(session, progress);
   if (start.from === undefined || start.plan) {
-    const moved = progress.nodes.flatMap(node => listMovedDatabases(input, { kind: 'drain', node }));
-    await nameEmptiedTables(session, moved);
     const plan = await createRollPlan(context, input, progress);
     // A roll that continues can be beyond the drain that its plan refuses.
     if (plan.refusals.length > 0 && (saved === undefined || start.plan))
       return reportResult(session, { outcome: 'refused', lines: plan.refusals });
+
+    const moves = {
+      primaries: plan.turns.flatMap(({ primaries }) => primaries),
+      findings: listFindings(plan),
+      warnings: plan.turns.flatMap(({ warnings }) => warnings),
+    };
+    if (!(await confirmMoves(session, { ...moves, asks: !start.plan }))) return false;
     if (start.plan) return printRollPlan(context, plan);
-    if (!(await confirmTargets(session, listWarnings(plan.turns)))) return false;
+
     const refusal = saved === undefined ? await awaitSlots(context, progress, plan) : undefined;
     if (refusal !== undefined) return reportResult(session, refusal);
   }
@@ -170,21 +174,20 @@ async function awaitSlots(
   progress: Progress,
   first: RollPlan,
 ): Promise<RunResult | undefined> {
-  const listSlots = ({ turns }: RollPlan) => turns.flatMap(({ slots }) => slots);
-  if (describeSlotWait(listSlots(first)) === undefined) return undefined;
+  if (!listFindings(first).some(isAwaitedSlot)) return undefined;
 
   const result = await runSteps(context.client, {
     observe: async () => createRollPlan(context, await context.client.readInput(), progress),
     decide: (plan, past) =>
-      plan.refusals.length > 0 ? stop(...plan.refusals) : (requireSlots(listSlots(plan), past) ?? done()),
+      plan.refusals.length > 0
+        ? stop(...plan.refusals)
+        : (requireAdmission(listFindings(plan), context.options, past) ?? done()),
     perform: async () => OK,
   });
   return result.outcome === 'done' ? undefined : result;
 }
 
-const listWarnings = (turns: RollPlan['turns']): readonly string[] => [
-  ...new Set(turns.flatMap(({ warnings }) => warnings)),
-];
+const listFindings = ({ turns }: RollPlan) => turns.flatMap(({ findings }) => findings);
 
 /** The command may be a corrected one, or that of a colleague who does not know of the roll. 0.3.0 has saved no digest. */
 function adoptProgress(saved: Progress, options: RollOptions, { from }: Start): Progress {
@@ -264,7 +267,7 @@ async function createProgress(
 }
 
 async function createRollPlan(
-  { session, options: { mayStop, mayLose } }: RollContext,
+  { session, options: { mayStop, mayLose, isForced } }: RollContext,
   input: ScheduleInput,
   { nodes, position, standbyNodes }: Progress,
 ): Promise<RollPlan> {
@@ -276,6 +279,7 @@ async function createRollPlan(
         node,
         mayStop,
         mayLose,
+        isForced,
         keepsQuorum: keepsQuorum(node),
         finishedNodes: nodes.slice(0, i),
       }) as const,
@@ -296,7 +300,6 @@ function printRollPlan(
       ...(options.reboots ? [`reboot ${node}`] : []),
       `wait until ${node} has joined, and all services are as healthy as before`,
     ]);
-  for (const warning of listWarnings(turns)) session.warn(warning);
   if (options.watchMs > 0)
     session.writeLine(
       `Each service must run for ${formatSeconds(options.watchMs)} on a finished host before the roll continues.`,

@@ -3,11 +3,10 @@ import { test } from 'node:test';
 import { withCheck } from '../../../test/support/clusters/checked-nodes.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { child, childrenNamed, element } from '../../core/xml/element.ts';
-import { planProcedure } from '../../planning/procedures/procedure.ts';
-import { listNodesToCheck } from '../../planning/procedures/stray-copies.ts';
 
 const DISK = 'ocf:heartbeat:Filesystem params device=/dev/shop directory=/srv/shop fstype=ext4';
-const REFUSAL = /shop runs on a outside the cluster, and without the disk of files.*"systemctl stop shop"/;
+const WARNING =
+  /WARNING: shop runs on a outside the cluster, and without its disk; this stops it, and mounts first/;
 
 /** The group `files` runs on b, and the check of a has found its unit. */
 function createSite({ count = 2, firstMember = DISK } = {}): ProcedureSite {
@@ -28,20 +27,16 @@ group files first shop; location files-home files 50: b`);
   return site;
 }
 
-test('a switchover refuses a target with a stray copy of its unit, unless it is forced', async () => {
-  const site = createSite();
-  const before = site.readConfiguration();
-  for (const words of ['files', 'files a', 'files a --plan']) {
-    const { status, errors } = await site.crm(`resource switchover ${words}`);
-    assert.equal(status, 1);
-    assert.match(errors, REFUSAL);
-  }
-  assert.equal(site.readConfiguration(), before);
-
-  const { cib, now } = site.readStatus();
-  const forced = planProcedure({ cib, now }, { kind: 'switchover', resource: 'files', isForced: true });
-  assert.deepEqual(forced.steps, ['move files from b to a']);
-});
+for (const command of [
+  'resource switchover files a --watch 0',
+  'configure location there files inf: a',
+  'node standby b',
+])
+  test(`"${command}" names the stray copy on its target`, async () => {
+    const { status, errors } = await createSite().crm(command);
+    assert.match(errors, WARNING);
+    assert.equal(status, 0);
+  });
 
 test('a switchover without a target chooses another node', async () =>
   assert.match(
@@ -49,14 +44,10 @@ test('a switchover without a target chooses another node', async () =>
     /files is on c/,
   ));
 
-test('a unit without a disk is neither checked nor refused', async () => {
+test('a unit without a disk is not named', async () => {
   const site = createSite({ firstMember: 'ocf:pacemaker:Dummy' });
-  assert.deepEqual(listNodesToCheck(site.readStatus(), { kind: 'switchover', resource: 'files' }), []);
-  assert.equal((await site.crm('resource switchover files a --watch 0')).status, 0);
-});
-
-test('the possible targets are checked', () => {
-  const status = createSite({ count: 3 }).readStatus();
-  const list = (node?: string) => listNodesToCheck(status, { kind: 'switchover', resource: 'files', node });
-  assert.deepEqual([list(), list('c'), list('b')], [['a', 'c'], ['c'], []]);
+  assert.doesNotMatch(
+    (await site.crm('resource switchover files a --watch 0')).errors,
+    /outside the cluster/,
+  );
 });

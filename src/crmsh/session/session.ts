@@ -45,6 +45,9 @@ export interface ShellOptions {
   /** Empty: the program that the environment names. */
   editor: string;
   pager: string;
+  /** From `--may-lose` and `--may-empty`, for the admission. */
+  mayLose?: readonly string[] | undefined;
+  mayEmpty?: boolean | undefined;
   /** Show the effects of a command instead of changing the cluster. */
   plan?: boolean;
   /** Path of a report for the level `history`. Default: the running cluster. */

@@ -3,13 +3,13 @@ import { quote } from '../../core/crm-language/words.ts';
 import { warnOfProcedures } from '../procedures/colleagues.ts';
 import type { Command, InputLine, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
+import { type AcceptingCommand, OUTSIDE_QUOTES, splitAcceptedLosses } from './accepted-losses.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';
 import { findExtraWord } from './operands.ts';
 import { hasOwnPlan } from './own-plan.ts';
 
-/** The look-ahead skips the inside of quotes. */
-const PLAN_OPTION = /\s--(?:plan|token(?:=|\s+|$)(\S*))(?!\S)(?=(?:[^"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')*$)/;
+const PLAN_OPTION = new RegExp(String.raw`\s--(?:plan|token(?:=|\s+|$)(\S*))${OUTSIDE_QUOTES}`);
 const UP_COMMANDS = ['up', 'back', '..', 'end', 'cd'];
 const QUIT_COMMANDS = ['quit', 'bye', 'exit'];
 
@@ -72,6 +72,10 @@ export class Shell {
   async #execute(words: readonly string[], text: string): Promise<boolean> {
     const [first, ...operands] = words;
     if (first === undefined) return true;
+    const accepted = operands.some(word => word.startsWith('--may-'))
+      ? splitAcceptedLosses(text, this.session.options)
+      : undefined;
+    if (accepted !== undefined) return this.#executeAccepting(accepted);
     const hasPlanOption = operands.some(word => PLAN_OPTION.exec(` ${word}`)?.[0] === ` ${word}`);
     if (hasPlanOption && !(await hasOwnPlan(this.openLevels, words))) return this.#plan(text);
     if (operands.length === 0) {
@@ -85,6 +89,18 @@ export class Shell {
     if (match.kind === 'none') return this.#reportUnknownCommand(first, match.candidates);
     if (match.kind === 'command') return this.#runCommand(match, { words, text });
     return this.#enterLevel(match.name, operands, text.slice(text.indexOf(first) + first.length).trim());
+  }
+
+  /** The losses are accepted only for this line, and not for the rest of a session. */
+  async #executeAccepting({ command, losses }: AcceptingCommand): Promise<boolean> {
+    const { options } = this.session;
+    const { mayLose, mayEmpty } = options;
+    Object.assign(options, losses);
+    try {
+      return await this.executeLine(command);
+    } finally {
+      Object.assign(options, { mayLose, mayEmpty });
+    }
   }
 
   /** Executes a command with `--plan` or `--token TOKEN` on a copy of the CIB, together with the uncommitted changes. */

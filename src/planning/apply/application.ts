@@ -32,7 +32,7 @@ export function planApplication(
 ): Application & { readonly cib: XmlElement } {
   const { cib, kept, ignored, notes, setUps, ...merged } = mergeFile(input.cib, file);
   const problems = [...merged.problems, ...listUnstoppable(input, cib)];
-  const { plan, findings } =
+  const { plan, findings, primaries }: JudgedPlan =
     problems.length > 0
       ? { plan: createEmptyPlan(input.cib, problems), findings: [] }
       : judgePlan(input, cib, { effort: 'thorough', ...options });
@@ -44,6 +44,7 @@ export function planApplication(
     notes,
     setUps,
     findings,
+    primaries,
     plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
     write: createWrite(input.cib, cib),
     stops: plan.problems.length > 0 ? undefined : planStops(input, cib),

@@ -203,7 +203,8 @@ function moveBack({ input, present, drill, staysMoved, past }: Situation): Next 
       !past.attempts.some(({ action }) => action.kind === 'switchover' && action.resource === id),
   );
   if (staysMoved || moved === undefined) return undefined;
-  const request = { kind: 'switchover', resource: moved.id, node: moved.node } as const;
+  const { isForced, mayLose } = drill;
+  const request = { kind: 'switchover', resource: moved.id, node: moved.node, isForced, mayLose } as const;
   const begun = beginProcedure(input, present, request);
   if (!('refusals' in begun)) return act(request);
   return (

@@ -4,26 +4,31 @@ import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
-import { listWithdrawnScores } from '../../core/health/postgresql.ts';
+import { isCopy, listWithdrawnScores } from '../../core/health/postgresql.ts';
 import { findMonitorInterval } from '../../core/health/recommendations.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { readExecutorOptions } from '../../core/model/executor-options.ts';
+import { nameAttributes, SCORES } from '../../core/postgresql/attributes.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { type Durations, getEnd, isChanging } from '../../core/rehearsal/timeline.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { createPlan, type Plan } from '../plan.ts';
+import { judgePlan, type Plan } from '../plan.ts';
+import type { Finding } from '../risks/finding.ts';
+import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { shouldRun } from './census.ts';
 import { findService, listDestabilized, listLosses, listServices, type Service } from './copies.ts';
 import { type Decision, stop, waitFor } from './decision.ts';
+import { selectObstacles } from './move-findings.ts';
 import { describeActivity, findMaintenance, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import type { Consent } from './stage.ts';
 
 export const DAEMONS = ['pacemakerd', 'corosync', 'sbd'] as const;
 
-export interface DrillRequest {
+export interface DrillRequest extends Consent {
   readonly kind: DrillKind;
   /** The resource for the kind `service`, or one of `DAEMONS` for `daemon`. */
   readonly subject?: string | undefined;
@@ -47,6 +52,8 @@ export type Phases = Readonly<Partial<Record<'noticing' | 'fencing' | 'starting'
 export interface Drill extends DrillRequest {
   readonly node: string;
   readonly plan: Plan;
+  readonly findings: readonly Finding[];
+  readonly primaries: readonly PrimaryChange[];
   readonly prediction: Phases;
   readonly services: readonly Service[];
   readonly hasOnePeer: boolean;
@@ -85,10 +92,27 @@ export function planDrill(
   );
   if (losses.length > 0)
     return { refusals: losses.map(loss => `${loss} afterwards; --may-stop accepts that`) };
-  const plan = createPlan(input, cib, { durations: { ...context.durations, ' stonith': 0 } });
+
+  const durations = { ...context.durations, ' stonith': 0 };
+  const judged = judgePlan(input, cib, { durations, mayLose: request.mayLose });
+  const { plan, findings } = judged;
+  const obstacles = selectObstacles(findings, request);
+  if (obstacles.length > 0) return { refusals: obstacles.map(({ message }) => message) };
+
+  // A crash empties the unlogged tables of stock PostgreSQL, too, so the recovery of a killed primary is no restart.
+  const primaries = (judged.primaries ?? []).map(change => ({ ...change, ending: 'stop' as const }));
   const starting = Math.max(0, ...plan.actions.filter(isChanging).map(getEnd));
   const hasOnePeer = status.nodes.filter(({ kind, online }) => kind === 'cluster' && online).length === 2;
-  return { ...request, ...place, services, hasOnePeer, plan, prediction: { noticing, starting } };
+  return {
+    ...request,
+    ...place,
+    services,
+    hasOnePeer,
+    plan,
+    findings,
+    primaries,
+    prediction: { noticing, starting },
+  };
 }
 
 /** The CIB after the fault, or why the drill is refused. */
@@ -119,9 +143,18 @@ function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRe
   const problem = findServiceProblem(status, resource);
   if (problem !== undefined) return failWith(`${subject} ${problem}`);
   const [id, interval = 0] = [getDisplayId(resource), findMonitorInterval(resource)];
-  const cib = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
+  const failed = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
+  const isDatabasePrimary = isCopy(resource) && resource.role === 'Promoted';
+  const cib = isDatabasePrimary ? assumeCrashedPrimary(failed, id, host.name) : failed;
   const mayHaveHint = readExecutorOptions(resource.meta).monitorsEarly === true;
   return { node: host.name, subject: id, cib, noticing: interval, mayHaveHint };
+}
+
+/** The agent for PostgreSQL lowers the score of a crashed primary, so that its synchronous standby takes over. */
+function assumeCrashedPrimary(cib: XmlElement, server: string, node: string): XmlElement {
+  const draft = new CibDraft(cib);
+  draft.setTransientAttribute(node, nameAttributes(server).score, SCORES.crashedPrimary);
+  return draft.toCib();
 }
 
 function findServiceProblem({ failures }: ClusterStatus, resource: ResourceStatus): string | undefined {

@@ -6,17 +6,18 @@
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { createWrite } from '../change.ts';
 import { createEmptyPlan } from '../empty-plan.ts';
-import { createPlan, type Plan } from '../plan.ts';
+import { createPlan, judgePlan, type Plan } from '../plan.ts';
+import type { Finding } from '../risks/finding.ts';
+import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
 import { listOutages, takeCensus } from './census.ts';
 import { describeLastReplicas, listServices, nameService } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
 import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
-import { describeLeftSlot, type LeftSlot, listLeftSlots, requireSlots } from './logical-slots.ts';
+import { isAwaitedSlot, requireAdmission, selectObstacles } from './move-findings.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
 import { warnAboutArrivals } from './serving.ts';
@@ -84,15 +85,19 @@ function decideWhenIdle(
     const problems =
       request.kind === 'drain' && position > 0 ? checkStandby(input, status, request, stage) : [];
     if (problems.length > 0) return stop(...problems);
-    const slots = listLeftSlots(input, status, procedure, stage);
-    const hold = requireSlots(slots, past);
+
+    // The plan of the whole procedure can be minutes old, so each stage is judged again.
+    const changed = applyStage(input.cib, prefix, stage);
+    const { findings } = judgePlan(input, changed, { mayLose: request.mayLose });
+    const hold = requireAdmission(findings, request, past);
     if (hold !== undefined) return hold;
+
     const takenNode = status.nodeByName.get(stage.standbyNode ?? '')?.standby ? undefined : stage.standbyNode;
     return act({
       kind: 'write',
-      request: createWrite(input.cib, applyStage(input.cib, prefix, stage)),
+      request: createWrite(input.cib, changed),
       procedure: { ...procedure, position: position + 1, takenNode },
-      text: [stage.text, ...slots.map(describeLeftSlot)].join('\n  '),
+      text: stage.text,
     });
   }
   // A roll watches its finished nodes itself, and for longer.
@@ -208,8 +213,9 @@ export interface ProcedurePlan {
   readonly notes: readonly string[];
   /** About nodes that are not ready for a service that would move there. */
   readonly warnings: readonly string[];
-  /** The logical slots of which the next primary has no copy now. */
-  readonly slots: readonly LeftSlot[];
+  /** Those of all stages. */
+  readonly findings: readonly Finding[];
+  readonly primaries: readonly PrimaryChange[];
   /** The actions of all stages. The differences are those that stay. */
   readonly plan: Plan;
 }
@@ -228,21 +234,21 @@ export function planProcedure(
   const begun = beginProcedure(current, present, request);
   const refuse = (refusals: readonly string[]) => {
     const plan = createEmptyPlan(input.cib, []);
-    return { refusals, steps: [], notes: [], warnings: [], slots: [], plan, result: input };
+    return { refusals, steps: [], notes: [], warnings: [], findings: [], primaries: [], plan, result: input };
   };
   if ('refusals' in begun) return refuse(begun.refusals);
   const { procedure } = begun;
   const start = current;
-  const slots: LeftSlot[] = [];
-  const plans = procedure.stages.map(stage => {
-    slots.push(...listLeftSlots(current, readClusterStatus(current), procedure, stage));
+  const stages = procedure.stages.map(stage => {
     const changed = applyStage(current.cib, procedure.prefix, stage);
-    const plan = createPlan(current, changed, { durations });
+    const judged = judgePlan(current, changed, { durations, mayLose: request.mayLose });
     current = { ...current, cib: lookAhead(current, changed).status.cib };
-    return plan;
+    return judged;
   });
-  const lost = slots.filter(({ fate }) => fate === 'lost');
-  if (lost.length > 0) return refuse(lost.map(describeLeftSlot));
+
+  const findings = stages.flatMap(stage => stage.findings);
+  const obstacles = selectObstacles(findings, request).filter(finding => !isAwaitedSlot(finding));
+  if (obstacles.length > 0) return refuse(obstacles.map(({ message }) => message));
 
   const { status } = schedule(current);
   const warnings = describeUnreadyTargets(observed ?? present.status, {
@@ -251,7 +257,7 @@ export function planProcedure(
   });
   const { cib, lines, dependsOnScores } = endProcedure(current, status, procedure);
   const plan = {
-    ...plans.reduce(appendPlan, createEmptyPlan(input.cib, [])),
+    ...stages.map(stage => stage.plan).reduce(appendPlan, createEmptyPlan(input.cib, [])),
     differences: createPlan(start, cib, { isQuick: true }).differences,
   };
   const notes = dependsOnScores
@@ -261,9 +267,10 @@ export function planProcedure(
   return {
     refusals: [],
     steps,
-    notes: [...notes, ...slots.map(describeLeftSlot)],
+    notes: [...notes, ...findings.filter(isAwaitedSlot).map(({ message }) => message)],
     warnings,
-    slots,
+    findings,
+    primaries: stages.flatMap(({ primaries = [] }) => primaries),
     plan,
     result: { ...current, cib },
   };

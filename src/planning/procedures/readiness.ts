@@ -6,10 +6,6 @@ import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { listServices } from './copies.ts';
 import { listArrivals } from './watch.ts';
 
-/** If not, a procedure needs no plan before it begins. */
-export const hasUnreadyNode = (status: ClusterStatus): boolean =>
-  listStartObstacles(status).length + findLostConnections(status).length > 0;
-
 /** `observed` is the real status: on paper, each start of a `ping` or `carrier` finds its connection. */
 export function describeUnreadyTargets(
   observed: ClusterStatus,

@@ -46,16 +46,15 @@ import {
   writeProgress,
 } from './roll-progress.ts';
 import { requireServing } from './serving.ts';
-import type { DrainRequest } from './stage.ts';
+import type { Consent, DrainRequest } from './stage.ts';
 import { listRuns, requireWatch } from './watch.ts';
 
 export const ROLL_UNIT = 'crm-roll';
 
-export interface RollOptions {
+export interface RollOptions extends Consent {
   readonly command: string | undefined;
   readonly reboots: boolean;
   readonly mayStop: readonly string[];
-  readonly mayLose?: readonly string[] | undefined;
   readonly timeoutMs: number;
   /** How long the services must run on the finished hosts before the next one is touched. */
   readonly watchMs: number;
@@ -204,6 +203,7 @@ const mayBeDrained = (turn: Pick<Turn, 'goal' | 'past' | 'progress' | 'node'>): 
 
 function decideDrain(turn: Turn): Next {
   const { present, progress, goal, node, keepsQuorum } = turn;
+  const { mayStop, mayLose, isForced } = goal;
   const finishedNodes = progress.nodes.slice(0, progress.position);
   const { standby, online } = present.status.nodeByName.get(node) ?? {};
   if (standby && !mayBeDrained(turn) && !progress.standbyNodes.includes(node))
@@ -213,7 +213,7 @@ function decideDrain(turn: Turn): Next {
     requireSpareHost(turn) ??
     (online && !standby ? requireHealth(turn) : undefined) ??
     requireProof(turn) ??
-    act({ kind: 'drain', node, mayStop: goal.mayStop, mayLose: goal.mayLose, keepsQuorum, finishedNodes })
+    act({ kind: 'drain', node, mayStop, mayLose, isForced, keepsQuorum, finishedNodes })
   );
 }
 

@@ -12,9 +12,10 @@ import type { ClusterStatus, FailedOperation } from '../../core/status/cluster-s
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type Plan } from '../plan.ts';
+import type { Finding } from '../risks/finding.ts';
+import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { findService, listServices, type Service } from './copies.ts';
 import { createRollHolds, isTemporaryObject, listLocations, replaceLocations } from './holds.ts';
-import type { LeftSlot } from './logical-slots.ts';
 import { lookAhead } from './outlook.ts';
 import { planProcedure } from './procedure.ts';
 import { type DrainRequest, setStandby } from './stage.ts';
@@ -104,7 +105,8 @@ export interface RollPlan {
     readonly node: string;
     readonly steps: readonly string[];
     readonly warnings: readonly string[];
-    readonly slots: readonly LeftSlot[];
+    readonly findings: readonly Finding[];
+    readonly primaries: readonly PrimaryChange[];
   }[];
   /** The sentences on the services that move at the end, when their constraints are deleted. */
   readonly returns: readonly string[];
@@ -135,14 +137,15 @@ export function planRoll(
       steps,
       notes: [, ...cautions],
       warnings,
-      slots,
+      findings,
+      primaries,
       plan,
       result,
     } = planProcedure(current, request, { durations, observed });
     if (refusals.length > 0) return { refusals, turns, returns: [], plans };
     const { node } = request;
     const cib = standbyNodes.includes(node) ? result.cib : readmitNode(result, node);
-    turns.push({ node, steps: [...steps, ...cautions], warnings, slots });
+    turns.push({ node, steps: [...steps, ...cautions], warnings, findings, primaries });
     hasCautions ||= cautions.length > 0;
     plans.push(plan, createPlan(result, cib, { durations }));
     current = { ...input, cib: lookAhead(result, cib).status.cib };

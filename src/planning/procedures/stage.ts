@@ -5,24 +5,25 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import type { Service } from './copies.ts';
 import { replaceLocations } from './holds.ts';
 
-export interface SwitchoverRequest {
-  readonly kind: 'switchover';
-  readonly resource: string;
-  /** Default: the node that the cluster would choose. */
-  readonly node?: string | undefined;
-  /** The target may have a stray copy of a unit, which the start there then stops. */
-  readonly isForced?: boolean;
+/** The refusals that the administrator has overridden. */
+export interface Consent {
+  readonly isForced?: boolean | undefined;
   /** Logical slots that may stay behind. */
   readonly mayLose?: readonly string[] | undefined;
 }
 
-export interface DrainRequest {
+export interface SwitchoverRequest extends Consent {
+  readonly kind: 'switchover';
+  readonly resource: string;
+  /** Default: the node that the cluster would choose. */
+  readonly node?: string | undefined;
+}
+
+export interface DrainRequest extends Consent {
   readonly kind: 'drain';
   readonly node: string;
   /** Resources that may lose their last copy. */
   readonly mayStop?: readonly string[] | undefined;
-  /** Logical slots that may stay behind. */
-  readonly mayLose?: readonly string[] | undefined;
   /** Whether the quorum stays, by Corosync's votes. Default: an estimate with one vote for each node. */
   readonly keepsQuorum?: boolean | undefined;
   /** In a roll: services go to these nodes if they can, and the constraints stay until its end. */

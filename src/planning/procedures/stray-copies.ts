@@ -2,7 +2,7 @@
 
 import { instant } from '../../core/base/time.ts';
 import { listUnitsToStop, type UnitOnDisk } from '../../core/cib/units-on-disks.ts';
-import { listCurrentFindings, listHostNodes } from '../../core/health/node-checks.ts';
+import { listHostNodes } from '../../core/health/node-checks.ts';
 import { findNodeByName, type NodeName, nodeName } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { findService, type Service } from './copies.ts';
@@ -24,15 +24,4 @@ export function listNodesToCheck(status: ClusterStatus, request: SwitchoverReque
     .filter(node => request.node === undefined || node === named)
     .filter(({ name, online, standby }) => online && !standby && name !== service.node)
     .map(({ name }) => nodeName(name));
-}
-
-export function describeStrayCopy(status: ClusterStatus, service: Service, node: string): string | undefined {
-  const strays = listCurrentFindings(status).filter(finding => finding.isStray && finding.node.name === node);
-  const unit = listUnitsOnDisks(status, service).find(({ resource }) =>
-    strays.some(stray => stray.resource === resource),
-  );
-  if (unit === undefined) return undefined;
-
-  const { type } = unit.agent;
-  return `${type} runs on ${node} outside the cluster, and without the disk of ${service.id}; end it there with "systemctl stop ${type}", and "crm cluster health" checks again`;
 }

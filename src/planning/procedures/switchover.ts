@@ -8,6 +8,7 @@ import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { findPlaces } from '../places.ts';
+import { listStrayCopies } from '../risks/stray-copies.ts';
 import { findUnreadyPlaces } from '../unready-places.ts';
 import {
   findReplicaProblem,
@@ -21,7 +22,6 @@ import {
 import { createBan, createPreference, listLocations, readPreferredNode, replaceLocations } from './holds.ts';
 import { findNodeOf, findReason, lookAhead } from './outlook.ts';
 import { applyStage, type Beginning, isHoldOf, type Stage, type SwitchoverRequest } from './stage.ts';
-import { describeStrayCopy } from './stray-copies.ts';
 
 interface Situation {
   readonly input: ScheduleInput;
@@ -57,13 +57,6 @@ export function beginSwitchover(
       continue;
     }
 
-    // A unit that runs there without the disk of its group may have data of its own. A person must look at it first.
-    const stray = request.isForced ? undefined : describeStrayCopy(present.status, service, node);
-    if (stray !== undefined) {
-      refusals.push(stray);
-      continue;
-    }
-
     return { request: { ...request, resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };
@@ -87,7 +80,12 @@ function listTargets({ input, present, service }: Situation): readonly string[] 
   const banned = replaceLocations(input.cib, () => false, [createBan(service, SWITCHOVER_PREFIX)]);
   const choice = findNodeOf(lookAhead(input, banned).services, service.id);
   const unready = findUnreadyPlaces(present.status)[service.id] ?? [];
-  const rank = (node: string): number => (unready.includes(node) ? 2 : 0) + (node === choice ? 0 : 1);
+  const hasStrayCopy = (node: string): boolean => {
+    const starts = service.copies.map(({ resource }) => ({ resource, node }));
+    return listStrayCopies(present.status, starts).length > 0;
+  };
+  const rank = (node: string): number =>
+    (unready.includes(node) || hasStrayCopy(node) ? 2 : 0) + (node === choice ? 0 : 1);
 
   return present.status.nodes
     .filter(({ name, connection }) => name !== service.node && !connection?.flags.bundled)

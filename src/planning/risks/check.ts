@@ -4,6 +4,7 @@ import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { isSamePlace } from '../../core/cib/note-fields.ts';
 import { listNeededStops } from '../../core/healing/failed-stops.ts';
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
+import type { PlannedAction } from '../../core/rehearsal/timeline.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import { formatNeededStop } from '../../core/report/status/retries.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
@@ -24,12 +25,14 @@ import { createFinding, type Finding, formatFinding } from './finding.ts';
 import { listHarms } from './harms.ts';
 import { listIdleMoves } from './idle-moves.ts';
 import { listLastFencing } from './last-fencing.ts';
+import { listLeftSlots } from './logical-slots.ts';
 import { listMixedReleaseRisks } from './mixed-releases.ts';
 import type { Outlook } from './new-findings.ts';
-import { listPrimaryRestarts } from './primary-restarts.ts';
+import type { PrimaryChange } from './primary-changes.ts';
 import { listLostProtections } from './protections.ts';
 import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
+import { listStrayCopies } from './stray-copies.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listWarnings } from './warnings.ts';
 import { listWatchdogsWithDisks } from './watchdog-with-disks.ts';
@@ -40,6 +43,11 @@ interface Circumstances {
   /** The nodes that are fenced only because of the change. */
   readonly fencedNodes?: readonly string[];
   readonly outlook?: Outlook | undefined;
+  /** Only those that the change causes. */
+  readonly actions?: readonly PlannedAction[];
+  readonly primaries?: readonly PrimaryChange[];
+  /** The logical slots that may stay behind. */
+  readonly mayLose?: readonly string[] | undefined;
 }
 
 /** The findings that endanger data come first. */
@@ -48,12 +56,21 @@ export function judgeChange(
   changed: XmlElement,
   circumstances: Circumstances,
 ): readonly Finding[] {
-  const { steps = [], interruptions, fencedNodes = [] } = circumstances;
+  const {
+    steps = [],
+    interruptions,
+    fencedNodes = [],
+    actions = [],
+    primaries = [],
+    mayLose,
+  } = circumstances;
   const isChanged = getConfiguration(input.cib) !== getConfiguration(changed);
+  const starts = actions.filter(({ operation }) => operation === 'start');
 
   const findings = [
     ...(isChanged ? judgeConfiguration(input, changed, circumstances) : []),
-    ...listPrimaryRestarts(input, steps),
+    ...primaries.flatMap(change => listLeftSlots(change, mayLose)),
+    ...(starts.length === 0 ? [] : listStrayCopies(readClusterStatus(input), starts)),
     ...listGrants(input, changed, steps),
     ...listDistantStops(input, steps),
     ...listUnrequestedFencings(fencedNodes, steps),

@@ -39,6 +39,7 @@ export const RULES = {
 
   // The planned actions.
   'fenced-node': asked('protection'),
+  'stray-copy': asked('protection'),
   interruption: asked('interruption'),
   'idle-move': WARNED,
 
@@ -56,7 +57,13 @@ export const RULES = {
   'broken-agent': asked('rejection'),
 
   // PostgreSQL.
-  'primary-restart': refused('harm'),
+  'left-slot': refused('harm'),
+  'uncopied-slot': refused('harm'),
+  'abandoned-slot': asked('protection'),
+  'accepted-slot': WARNED,
+  'restarted-tables': refused('harm'),
+  'emptied-tables': asked('protection'),
+  'accepted-tables': WARNED,
   'unwatched-primary': asked('protection'),
 
   // Mistakes that harm nothing at once.

@@ -10,7 +10,15 @@ import {
 } from '../../client/apply.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { type Caller, mayUseSecrets, readWholeState, requireWriteAccess } from '../access.ts';
-import { checkWrite, listHostFindings, recordCommit, requireToken, requireValidPlan } from '../commit.ts';
+import {
+  checkWrite,
+  createPrimaryQuery,
+  listHostFindings,
+  readConsent,
+  recordCommit,
+  requireToken,
+  requireValidPlan,
+} from '../commit.ts';
 import { ApiError } from '../errors.ts';
 import { createWebClient } from '../procedure-client.ts';
 import { defineRoute } from './route.ts';
@@ -64,6 +72,7 @@ async function applyText(
   const isCheck = options.plan !== undefined;
   readWholeState(caller);
   if (!isCheck) requireWriteAccess(caller, 'resources');
+  const queryPrimary = createPrimaryQuery(caller, { isPreview: isCheck });
   const prepare: ApplyRequest['prepare'] = async ({ cib }) => {
     const { agents, ...prepared } = await caller.queryPlanner(cib, 'application', {
       text,
@@ -72,10 +81,12 @@ async function applyText(
     requireValidPlan(prepared.plan);
     if (mayUseSecrets(caller)) checkWrite(caller, prepared.write);
     requireToken(prepared.plan, options.token);
-    return { ...prepared, inspect: () => listHostFindings(caller, agents) };
+    return { ...prepared, inspect: () => listHostFindings(caller, agents), queryPrimary };
   };
   const allowed = RISK_KINDS.filter(kind => options.allow?.split(',').includes(kind));
-  const { failure, ...outcome } = await applyFile(createWebClient(caller), { prepare, allowed, isCheck });
+  const { mayLose, mayEmpty } = readConsent(options);
+  const request = { prepare, allowed, isCheck, mayLose, mayEmpty };
+  const { failure, ...outcome } = await applyFile(createWebClient(caller), request);
   if (isCheck) return outcome;
   if (failure !== undefined) throw new ApiError(409, 'failed', failure);
   if (outcome.refused.length > 0) {

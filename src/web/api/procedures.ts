@@ -2,9 +2,16 @@
 
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
+import { readReportedTables, renewSlots } from '../../client/primary-facts.ts';
+import type { ProcedureClient } from '../../client/procedure.ts';
 import { ProcedureRuns } from '../../client/procedure-runs.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import type { Result } from '../../planning/planner.ts';
 import { formatProcedure, RUN_STATES } from '../../planning/procedure-run.ts';
+import { listNamedPrimaries } from '../../planning/procedures/slot-renewal.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
+import { formatFinding } from '../../planning/risks/finding.ts';
+import { judgeUnloggedTables } from '../../planning/risks/unlogged-tables.ts';
 import {
   type Caller,
   findClientAddress,
@@ -12,7 +19,7 @@ import {
   readWholeState,
   requireAnyWriteAccess,
 } from '../access.ts';
-import { commitChange } from '../commit.ts';
+import { type CommitOptions, commitChange, readConsent } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
 import { createWebClient } from '../procedure-client.ts';
 import { defineRoute, type Route } from './route.ts';
@@ -34,12 +41,7 @@ const PROCEDURE = z.strictObject({
   run: RUN.optional().describe('Absent with ?plan'),
 });
 
-const OPTIONS = COMMIT_OPTIONS.omit({ token: true, force: true });
-const MAY_LOSE = z
-  .string()
-  .max(10_000)
-  .optional()
-  .describe('Logical slots of PostgreSQL that may stay behind, with commas');
+const OPTIONS = COMMIT_OPTIONS.omit({ token: true });
 const ID = z.strictObject({ id: NAME });
 
 /** They stand before the routes of the verbs, which have the same paths. */
@@ -53,16 +55,10 @@ export function createProcedureRoutes(): readonly Route[] {
       parameters: OPTIONS.extend({
         id: NAME,
         node: NAME.optional().describe('Default: the choice of the cluster'),
-        mayLose: MAY_LOSE,
       }),
       reply: PROCEDURE,
-      handle: (caller, { id, node, mayLose, ...options }) =>
-        begin(
-          caller,
-          runs,
-          { kind: 'switchover', resource: id, node, mayLose: mayLose?.split(',') },
-          options,
-        ),
+      handle: (caller, { id, node, ...options }) =>
+        begin(caller, runs, { kind: 'switchover', resource: id, node }, options),
     }),
     defineRoute({
       method: 'post',
@@ -75,16 +71,10 @@ export function createProcedureRoutes(): readonly Route[] {
           .max(10_000)
           .optional()
           .describe('Resources that may lose their last copy, with commas'),
-        mayLose: MAY_LOSE,
       }),
       reply: PROCEDURE,
-      handle: (caller, { name, mayStop, mayLose, ...options }) =>
-        begin(
-          caller,
-          runs,
-          { kind: 'drain', node: name, mayStop: mayStop?.split(','), mayLose: mayLose?.split(',') },
-          options,
-        ),
+      handle: (caller, { name, mayStop, ...options }) =>
+        begin(caller, runs, { kind: 'drain', node: name, mayStop: mayStop?.split(',') }, options),
     }),
     defineRoute({
       method: 'get',
@@ -112,13 +102,21 @@ export function createProcedureRoutes(): readonly Route[] {
 async function begin(
   caller: Caller,
   runs: ProcedureRuns,
-  request: ProcedureRequest,
-  { plan: isOnlyPlan, reason }: z.infer<typeof OPTIONS>,
+  given: ProcedureRequest,
+  options: z.infer<typeof OPTIONS>,
 ) {
   requireAnyWriteAccess(caller);
   const { history, user, queryPlanner } = caller;
   const { durations } = history.journal;
-  const planned = await queryPlanner(readPlanningCib(caller), 'procedurePlan', { request, durations });
+  const { plan: isOnlyPlan, reason } = options;
+  const { isForced, mayLose } = readConsent(options);
+  const request = { ...given, isForced, mayLose };
+
+  const client = createWebClient(caller);
+  if (isOnlyPlan === undefined)
+    await renewSlots(client, listNamedPrimaries(readClusterStatus(await client.readInput()), request));
+  const judged = await queryPlanner(readPlanningCib(caller), 'procedurePlan', { request, durations });
+  const planned = await addUnloggedTables(client, judged, options);
   if (isOnlyPlan !== undefined) return planned;
   const problems = planned.refusals.map(message => ({ message }));
   if (problems.length > 0)
@@ -130,10 +128,24 @@ async function begin(
   });
   if (runs.isBusy) throw new ApiError(409, 'busy', 'Another switchover or drain is running');
   const run = runs.start(randomUUID(), request, {
-    ...createWebClient(caller),
+    ...client,
     decideMove: ({ cib }, question) => queryPlanner(cib, 'procedureStep', question),
   });
   return { ...planned, run };
+}
+
+async function addUnloggedTables(
+  client: ProcedureClient,
+  { primaries, ...planned }: Result<'procedurePlan'>,
+  options: CommitOptions,
+) {
+  const [refusals, notes] = [[...planned.refusals], [...planned.notes]];
+  for (const change of primaries) {
+    const tables = await readReportedTables(client, change);
+    for (const finding of judgeUnloggedTables(change, tables, readConsent(options)))
+      (finding.verdict === 'refused' ? refusals : notes).push(formatFinding(finding));
+  }
+  return { ...planned, refusals, notes };
 }
 
 const CHANGE_RECORD = z.strictObject({

@@ -219,6 +219,12 @@ export const COMMIT_OPTIONS = z.strictObject({
   token: NAME.optional().describe('Commit only if the plan still has this token'),
   reason: z.string().max(500).optional().describe('For the history'),
   force: z.enum(['', 'true']).optional().describe('Commit despite the risks that refuse the change'),
+  mayLose: z
+    .string()
+    .max(10_000)
+    .optional()
+    .describe('Logical slots of PostgreSQL that may stay behind, with commas'),
+  mayEmpty: z.enum(['', 'true']).optional().describe('A restart of PostgreSQL may empty its unlogged tables'),
 });
 
 export const COMMIT = z.strictObject({

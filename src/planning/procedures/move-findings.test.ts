@@ -1,31 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startWithDc } from '../../../test/support/clusters/paper-cluster.ts';
-import { instant } from '../../core/base/time.ts';
-import { CibDraft } from '../../core/injection/cib-draft.ts';
-import { formatHeldSlots, type HeldSlot } from '../../core/postgresql/logical-slots.ts';
-import { createSlotRenewal } from './logical-slots.ts';
+import { createDatabase } from '../../../test/support/clusters/paper-database.ts';
+import type { HeldSlot } from '../../core/postgresql/logical-slots.ts';
+import { planDrill } from './drill.ts';
+import { selectLosses } from './move-findings.ts';
 import { decideMove, planProcedure } from './procedure.ts';
 import { planRoll } from './roll.ts';
+import { createSlotRenewal } from './slot-renewal.ts';
 import type { ProcedureRequest } from './stage.ts';
 
-const now = instant(Date.UTC(2026, 0, 1));
 const SWITCHOVER = { kind: 'switchover', resource: 'shop', node: 'n2' } as const;
 const DRAIN = { kind: 'drain', node: 'n1' } as const;
 
-/** n1 is the primary, and n2 its successor. */
-function createInput(...slots: readonly HeldSlot[]) {
-  const text = `node 1: n1 attributes master-db=1000
-node 2: n2 attributes master-db=100
-node 3: n3 attributes master-db=10
-property stonith-enabled=false
-primitive db ocf:pacemaker:PostgreSQL op monitor role=Promoted interval=2s
-clone shop db meta promotable=true
-`;
-  const draft = new CibDraft(startWithDc(text, now));
-  draft.setTransientAttribute('n1', 'db-wal-slots', formatHeldSlots(slots) ?? '');
-  return { cib: draft.toCib(), now };
-}
+const createInput = (...slots: readonly HeldSlot[]) => createDatabase({ slots });
 
 function decide(slots: readonly HeldSlot[], request: ProcedureRequest, waitedMs = 0) {
   const past = { attempts: [], waitedMs: new Map([['the copies of the logical slots', waitedMs]]) };
@@ -44,10 +31,14 @@ for (const request of [SWITCHOVER, DRAIN]) {
     const accepting = { ...request, mayLose: ['feed'] };
     assert.equal(decide([{ name: 'feed' }, { name: 'audit' }], accepting).kind, 'stop');
 
-    const decision = decide([{ name: 'feed' }], accepting);
-    assert.ok(decision.kind === 'act');
-    assert.match(decision.action.text ?? '', /slot feed of shop stays behind on n1/);
+    assert.equal(decide([{ name: 'feed' }], accepting).kind, 'act');
+
+    const [loss] = selectLosses(planProcedure(createInput({ name: 'feed' }), accepting).findings);
+    assert.match(loss.message, /slot feed stays behind on n1/);
   });
+
+  test(`a forced ${request.kind} gives up no slot`, () =>
+    assert.equal(decide([{ name: 'feed' }], { ...request, isForced: true }).kind, 'stop'));
 
   test(`a ${request.kind} waits a minute for the copy of a slot on its target`, () => {
     const elsewhere = [{ name: 'orders', copies: ['n3'] }];
@@ -65,6 +56,21 @@ test('the plan of a roll refuses for the slots of its last host', () => {
   const { refusals } = planRoll(createInput({ name: 'feed' }), drains, { standbyNodes: [], durations: {} });
   assert.match(refusals.join(), /--may-lose feed/);
 });
+
+for (const fault of [
+  { kind: 'fence', node: 'n1' },
+  { kind: 'service', subject: 'db' },
+] as const)
+  test(`the drill "${fault.kind}" of a primary is refused for its slot`, () => {
+    const context = { durations: {}, detectionMs: undefined, keepsQuorum: () => true };
+    const plan = (...mayLose: string[]) =>
+      planDrill(createInput({ name: 'feed' }), { ...fault, mayStop: [], mayLose }, context);
+
+    const refused = plan();
+    assert.ok('refusals' in refused);
+    assert.match(refused.refusals.join(), /--may-lose feed/);
+    assert.ok('plan' in plan('feed'));
+  });
 
 test('only a move of a database requests the monitor of its primary', () => {
   const input = createInput({ name: 'feed' });

@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import type { Failure } from '../../core/base/failure.ts';
+import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import { attribute, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { runOnHost } from '../../observation/host-access.ts';
 import type { GLANCE } from '../../observation/observe.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
+import type { ClusterHost } from './cluster-hosts.ts';
+import { findHostFailure } from './run-on-hosts.ts';
 
 interface JobOptions extends Partial<typeof GLANCE> {
   /** A program of `bin/launch`, with its arguments. */
@@ -35,3 +37,11 @@ export async function runJobs<Target extends ClusterHost>(
   );
   return findHostFailure(hosts, results, purpose) ?? results.map(({ output }) => output);
 }
+
+/** The parameters of a primitive, for its job. */
+export const readPairs = (primitive: XmlElement): Values =>
+  Object.fromEntries(
+    childrenNamed(primitive, 'instance_attributes').flatMap(set =>
+      set.children.map(pair => [attribute(pair, 'name'), attribute(pair, 'value')]),
+    ),
+  );
