@@ -89,7 +89,7 @@ testFindings([
     UNIT,
     'unit Id=store.service LoadState=loaded',
     /store.service is enabled/,
-    { outputs: { serviceUnits: 'link /etc/systemd/system/multi-user.target.wants/store.service' } },
+    { outputs: { starters: 'link /etc/systemd/system/multi-user.target.wants/store.service' } },
   ],
   ['a missing program after the main one', UNIT, 'starts @/wait Post', /@\/wait is missing\n/],
   ['a missing disk', `${MOUNT} device=@/sdb`, '', /@\/sdb is missing/],

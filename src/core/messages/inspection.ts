@@ -132,7 +132,7 @@ export const QUESTIONS = openRecord({
   moves: optional(MOVES),
   tests: optional(TESTS),
 });
-export type Questions = TypeOf<typeof QUESTIONS>;
+type Questions = TypeOf<typeof QUESTIONS>;
 
 /** The request for one host. */
 export interface Job {
