@@ -72,14 +72,7 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
     isPart: true,
     category: 'Storage',
     summary: 'a file system that is mounted on one node',
-    conditions: [
-      ...DISK_CHECKS,
-      ONLY_THE_CLUSTER_MOUNTS,
-      {
-        text: 'Let the cluster run each container that has the folder as a volume, as a later member of a group with this file system.',
-        reason: 'Such a container keeps the disk mounted, and the cluster stops only its own resources.',
-      },
-    ],
+    conditions: [...DISK_CHECKS, ONLY_THE_CLUSTER_MOUNTS],
     parameters: {
       device: required(types.DEVICE, 'Disk', 'device, by its name in /dev/disk/by-id'),
       directory: required(types.MOUNT_POINT, 'Mount point', 'mount point'),
