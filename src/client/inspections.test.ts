@@ -179,6 +179,12 @@ for (const [title, change, ofN2, expected] of [
 ] as const)
   test(`the causes for ${title}`, async () => assert.deepEqual(await listCauses(change, ofN2), expected));
 
+test('a pacemakerd that refuses the questions still reports the harms', async () => {
+  const request = async ({ questions }) => (questions === undefined ? answer(ENABLED) : refuse('invalid'));
+  const [{ message }] = await inspectChange({ request }, listChanges(SHOP));
+  assert.equal(message, 'n1, n2: shop.service is enabled');
+});
+
 test('a change of a meta attribute or of a constraint asks no node', async () => {
   for (const change of ['primitive web systemd:web meta priority=1', 'location l web 5: n1'])
     assert.deepEqual(await inspectChange({ request: () => assert.fail(change) }, listChanges(change)), []);

@@ -32,7 +32,7 @@ const WAIT_MS = 300;
 async function requestInspection(
   client: InspectionClient,
   node: string,
-  job: Job,
+  job: Pick<Job, 'candidates'> & Partial<Job>,
 ): Promise<Report | Failure> {
   const request = { kind: 'inspect', node: nodeName(node), ...job } as const;
   let reply = await client.request(request);
@@ -40,6 +40,10 @@ async function requestInspection(
     await client.sleep(WAIT_MS);
     reply = await client.request(request);
   }
+
+  // Until its restart after an upgrade, the local `pacemakerd` refuses the questions.
+  if (!reply.ok && reply.refusal === 'invalid' && job.questions !== undefined)
+    return requestInspection(client, node, { candidates: job.candidates });
 
   if (!reply.ok) return reply.refusal === 'denied' ? { harms: [] } : failWith(reply.message);
   const answer = reply.output && decodeTaskAnswer(reply.output);
