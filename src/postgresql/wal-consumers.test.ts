@@ -101,6 +101,17 @@ test('a former primary names its logical slots until the next one has them', asy
   assert.equal(db.attributes.get('db-wal-slots'), undefined);
 });
 
+test('a demoted primary keeps the list of its logical slots until it has a successor', async context => {
+  const db = createCopy(context);
+  const record = { system: '7', generation: 1, primary: db.context.node };
+  await publishConsumers(db.context, { peers: [], record }, { asPrimary: FACTS });
+  await publishConsumers(db.context, { peers: [], record });
+  assert.equal(db.attributes.get('db-wal-slots'), 'held: feed');
+
+  await publishConsumers(db.context, { peers: [SUCCESSOR], record });
+  assert.match(db.attributes.get('db-wal-slots') ?? '', /^left: /);
+});
+
 test('a standby names each inactive slot, also when the primary has one of that name', async context => {
   const db = createCopy(context);
   const idleSlots = [
