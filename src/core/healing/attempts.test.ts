@@ -15,6 +15,7 @@ import {
   PROBED,
   RUNNING,
   report,
+  reportFatalFailure,
   run,
   step,
   WAITING,
@@ -88,7 +89,7 @@ test('no attempt is made for nodes in standby', () => {
 });
 
 test('a fatal failure is retried on one node, also while the node of that failure is in standby and maintenance', () => {
-  const fatal = run(report(RUNNING, 'web_start_0@a=6'));
+  const fatal = run(reportFatalFailure(RUNNING));
   const cib = step(
     run(
       load(

@@ -10,6 +10,7 @@ import {
   PROBED,
   RUNNING,
   report,
+  reportFatalFailure,
   reportProbes,
   run,
   step,
@@ -64,7 +65,7 @@ test('a node whose probe still fails keeps its failure', () =>
   assert.deepEqual(listClearings(run(reportProbes({ a: 5, b: 7, c: 7 }))), []));
 
 test('a copy that was started by hand stays after a fatal failure on another node', () => {
-  const probing = step(step(run(report(RUNNING, 'web_start_0@a=6'))), PAUSE_MS);
+  const probing = step(step(run(reportFatalFailure(RUNNING))), PAUSE_MS);
   const found = reportProbes({ a: 7, b: 0, c: 7 }, probing);
   assert.deepEqual(listClearings(found), ['web a']);
   assert.deepEqual(listActions(found, 'stop'), []);

@@ -1,4 +1,4 @@
-/** A stop with less time than its unit or its agent asks for: the cluster would fence a host whose program still saves its data. */
+/** A stop with less time than its unit or its agent needs: the cluster would fence a host whose program still saves its data. */
 
 import { formatSeconds } from '../base/duration-text.ts';
 import { getLeastStopTimeout, getStopTimeout, type UnitLimits } from '../model/unit-limits.ts';
@@ -51,7 +51,7 @@ const describeShortage = (stop: Stop, neededSeconds: number): string =>
   `but its stop timeout is ${formatSeconds(stop.timeoutMs)}, so a slow stop gets the node fenced; ${describeRemedy(stop, neededSeconds)}`;
 
 function describeRemedy({ id, isBelowTicket, isNew, isTyped }: Stop, neededSeconds: number): string {
-  // With the time that the service asks for, it could still run when booth has granted its ticket to the other site.
+  // With the time that the service needs, it could still run when booth has granted its ticket to the other site.
   if (isBelowTicket)
     return isTyped
       ? 'it depends on a ticket, so give the unit a shorter TimeoutStopSec='

@@ -1,6 +1,6 @@
 /**
  * The time of a stop whose timeout nobody has typed. Pacemaker's 20 s would get a host fenced while systemd still lets its database save.
- * The scheduler keeps Pacemaker's result, so each reader of a stop's timeout asks this file.
+ * The scheduler keeps Pacemaker's result, so each reader of a stop's timeout uses this file.
  */
 
 import { memoize } from '../base/memoize.ts';

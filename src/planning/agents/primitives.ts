@@ -70,7 +70,7 @@ function readAgent(resource: XmlElement): AgentReference {
   };
 }
 
-/** It does not know the tickets, below which a stop has less time: `short-stops.ts` judges those. */
+/** It ignores the tickets, below which a stop has less time: `short-stops.ts` judges those. */
 export function getTimeout({ defaultTimeout }: Primitive, operation: XmlElement): string {
   const own = attribute(operation, 'timeout') ?? getAttributeValue(operation, 'meta_attributes', 'timeout');
   const builtIn = getName(operation) === 'stop' ? `${UNTYPED_STOP_TIMEOUT / 1000}s` : DEFAULT_TIMEOUT;

@@ -1,4 +1,4 @@
-/** The risk of a change that gives a resource less time to stop than its unit or its agent asks for. */
+/** The risk of a change that gives a resource less time to stop than its unit or its agent needs. */
 
 import { sectionOf } from '../../core/cib/sections.ts';
 import {

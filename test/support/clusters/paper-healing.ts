@@ -93,15 +93,19 @@ export function reportProbes(
 }
 
 /** A failure of `report` has no digest, so the scheduler clears it at once. This one stays. */
-export const reportCrash = (cib: XmlElement, place: Place, delayMs = 0): XmlElement =>
+export const reportCrash = (cib: XmlElement, place: Place, delayMs = 0, exitStatus = 7): XmlElement =>
   reportMonitor(cib, {
     ...place,
     interval: milliseconds(10_000),
     expected: 0,
-    exitStatus: 7,
+    exitStatus,
     parameters: { CRM_meta_timeout: '20000' },
     completedAt: instant(now + delayMs),
   });
+
+/** The monitor of `web` on a reports "not configured", which bars all nodes. */
+export const reportFatalFailure = (cib: XmlElement): XmlElement =>
+  reportCrash(report(cib, 'web_monitor_10000@a=6'), { resource: 'web', node: 'a' }, 0, 6);
 
 export const PROBED = reportProbes({ a: 7, b: 7, c: 7 });
 

@@ -5,7 +5,7 @@ import { attribute, child, childrenNamed, walk, type XmlElement } from '../../xm
 import { type IdIndex, idIndexOf, resolveReference } from '../id-index.ts';
 
 export function refersToItself(rule: XmlElement, ids: IdIndex | undefined): boolean {
-  // Nearly all rules have only expressions, and the scheduler asks for each of them on each node.
+  // Nearly all rules have only expressions, and the scheduler tests each of them on each node.
   if (child(rule, 'rule') === undefined) return false;
 
   const listInner = (outer: XmlElement): readonly XmlElement[] =>
