@@ -39,7 +39,7 @@ test('the history dates a downtime from its hint', () => {
 test('a change of the options reaches the executor, also one during a restart of pacemakerd', () => {
   const cluster = createCluster('early-monitor=true');
   const node = cluster.node('node3');
-  const defaults = { ip: { verifiesStop: true } };
+  const defaults = { db: { verifiesStop: true }, ip: { verifiesStop: true } };
   assert.deepEqual(node.executor.process.state.options, { ...defaults, shop: { monitorsEarly: true } });
   node.endSupervisor(false);
   cluster.change(
