@@ -6,7 +6,7 @@
 import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import type { JudgedPlan } from '../planning/plan.ts';
-import { type Cause, createFinding, type Finding, toRisks, toWarnings } from '../planning/risks/finding.ts';
+import { type Cause, createFinding, type Finding, showFindings } from '../planning/risks/finding.ts';
 import { isOfSlot, listLeftSlots } from '../planning/risks/logical-slots.ts';
 import type { PrimaryChange } from '../planning/risks/primary-changes.ts';
 import type { RiskKind } from '../planning/risks/risk.ts';
@@ -75,15 +75,8 @@ export async function admit(
   for (const change of proposal.primaries ?? []) added.push(...(await judgePrimary(client, change, consent)));
 
   // The plan has judged the slots of the last monitor, and without the user's consent.
-  const replaced = new Set(proposal.findings.filter(isOfSlot).map(({ message }) => message));
-  const isKept = ({ message }: { readonly message: string }): boolean => !replaced.has(message);
-
-  const findings = [...added, ...proposal.findings.filter(isKept)];
-  const plan = {
-    ...proposal.plan,
-    risks: [...toRisks(added), ...proposal.plan.risks.filter(isKept)],
-    warnings: [...toWarnings(added), ...proposal.plan.warnings.filter(isKept)],
-  };
+  const findings = [...added, ...proposal.findings.filter(finding => !isOfSlot(finding))];
+  const plan = showFindings({ plan: proposal.plan, findings });
 
   const obstacles = findings.filter(finding => !isAccepted(finding, consent));
   return { ...proposal, plan, findings, obstacles, isAdmitted: obstacles.length === 0 } as Admission;

@@ -15,7 +15,7 @@ import {
   withUnits,
 } from '../../test/support/hosts/script-hosts.ts';
 import { listHostFindings } from '../crmsh/agents/before-write.ts';
-import { selectRefusals, toWarnings } from '../planning/risks/finding.ts';
+import { selectRefusals } from '../planning/risks/finding.ts';
 
 /** The cluster does not answer here, so the shell inspects the hosts by ssh. */
 async function listRefusalsOf(context, host, before: string, update: string) {
@@ -24,7 +24,7 @@ async function listRefusalsOf(context, host, before: string, update: string) {
   const { cib } = start(before);
   const risks = await listHostFindings(session, { before: cib, after: load(cib, update) });
   const refusals = selectRefusals(risks).map(({ message }) => message);
-  const warnings = toWarnings(risks).map(({ message }) => message);
+  const warnings = risks.filter(({ verdict }) => verdict === 'warned').map(({ message }) => message);
   return { refusals: refusals.join('\n'), warnings: warnings.join('\n'), commands };
 }
 

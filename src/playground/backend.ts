@@ -11,6 +11,7 @@ import { type Backend, publish, type RequestOptions } from '../page/data/live.ts
 import { type Change, createRequest } from '../planning/change.ts';
 import { answer, Planner } from '../planning/planner.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
+import { showFindings } from '../planning/risks/finding.ts';
 import { findRouting, listDowntimeParts } from '../planning/service-facts.ts';
 import { type Model, PaperModel } from './models.ts';
 
@@ -63,11 +64,12 @@ export class LocalBackend implements Backend {
 
   async #commit(change: Change, { plan: onlyPlan, token }: Partial<Record<string, string>>) {
     const { steps = [] } = change;
-    const { plan, write } = await this.query('prepare', {
+    const { write, ...judged } = await this.query('prepare', {
       ...change,
       deletesAtOnce: true,
       durations: this.model.journal.durations,
     });
+    const plan = showFindings(judged);
     if (steps.some(({ verb }) => verb === 'restart'))
       throw new Error('In the playground, commit a stop and then a start');
     if (onlyPlan !== undefined) return { plan };

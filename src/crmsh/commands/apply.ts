@@ -22,6 +22,7 @@ import type { DeclaredFile } from '../../planning/apply/read-file.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { createEmptyPlan } from '../../planning/empty-plan.ts';
 import type { Plan, PlanOptions } from '../../planning/plan.ts';
+import { showFindings } from '../../planning/risks/finding.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { hostTime } from '../../system/clock.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
@@ -142,8 +143,8 @@ async function checkOffline(session: Session, source: Source): Promise<boolean> 
     session.warn(
       `${source.name}: only a cluster with the schema ${schema} or an older one accepts this syntax`,
     );
-  const { plan, cib } = await prepare(session, { cib: emptyCib({ schema }), ...hostTime() }, file);
-  return reportFindings(session, source, plan) && sweepNodes(session, cib, 'node');
+  const { cib, ...judged } = await prepare(session, { cib: emptyCib({ schema }), ...hostTime() }, file);
+  return reportFindings(session, source, showFindings(judged)) && sweepNodes(session, cib, 'node');
 }
 
 /** The last schemas with a syntax that the next one has dropped. */

@@ -18,6 +18,7 @@ import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-st
 import type { XmlElement } from '../../core/xml/element.ts';
 import { judgePlan, type Plan } from '../plan.ts';
 import type { Finding } from '../risks/finding.ts';
+import { showFindings } from '../risks/finding.ts';
 import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { shouldRun } from './census.ts';
 import { findService, listDestabilized, listLosses, listServices, type Service } from './copies.ts';
@@ -95,7 +96,8 @@ export function planDrill(
 
   const durations = { ...context.durations, ' stonith': 0 };
   const judged = judgePlan(input, cib, { durations, mayLose: request.mayLose });
-  const { plan, findings } = judged;
+  const { findings } = judged;
+  const plan = showFindings(judged);
   const obstacles = selectObstacles(findings, request);
   if (obstacles.length > 0) return { refusals: obstacles.map(({ message }) => message) };
 

@@ -10,6 +10,7 @@ import { createWrite } from '../change.ts';
 import { createEmptyPlan } from '../empty-plan.ts';
 import { createPlan, judgePlan, type Plan } from '../plan.ts';
 import type { Finding } from '../risks/finding.ts';
+import { showFindings } from '../risks/finding.ts';
 import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
 import { listOutages, takeCensus } from './census.ts';
@@ -257,7 +258,7 @@ export function planProcedure(
   });
   const { cib, lines, dependsOnScores } = endProcedure(current, status, procedure);
   const plan = {
-    ...stages.map(stage => stage.plan).reduce(appendPlan, createEmptyPlan(input.cib, [])),
+    ...stages.map(showFindings).reduce(appendPlan, createEmptyPlan(input.cib, [])),
     differences: createPlan(start, cib, { isQuick: true }).differences,
   };
   const notes = dependsOnScores

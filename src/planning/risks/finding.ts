@@ -4,6 +4,7 @@
  */
 
 import { type ConfigurationHarm, HARMS, type HostHarm } from '../../core/model/harms.ts';
+import type { JudgedPlan, Plan } from '../plan.ts';
 import type { Risk, RiskKind } from './risk.ts';
 
 /** A `refused` change is not sent. A terminal confirms an `asked` one, and `apply` needs `--allow` for it. A `warned` one only prints. */
@@ -107,5 +108,10 @@ export const toRisks = (findings: readonly Finding[]): readonly Risk[] =>
     return { kind, object, message, ...(finding.verdict === 'refused' && { isRefused: true as const }) };
   });
 
-export const toWarnings = (findings: readonly Finding[]): readonly Pick<Finding, 'object' | 'message'>[] =>
-  findings.flatMap(({ verdict, object, message }) => (verdict === 'warned' ? { object, message } : []));
+/** The plan as a reader gets it: with the findings as its risks and warnings. */
+export function showFindings({ plan, findings }: JudgedPlan): Plan {
+  const warnings = findings.flatMap(({ verdict, object, message }) =>
+    verdict === 'warned' ? { object, message } : [],
+  );
+  return { ...plan, risks: toRisks(findings), warnings: [...plan.warnings, ...warnings] };
+}
