@@ -18,7 +18,6 @@ import {
 } from '../planning/procedures/procedure.ts';
 import { listTiedAddresses } from '../planning/procedures/reachability.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
-import { listNodesToCheck } from '../planning/procedures/stray-copies.ts';
 import { withMark } from './procedure-mark.ts';
 import {
   DEFAULT_TIMEOUT_MS,
@@ -56,12 +55,10 @@ export async function runProcedure(
 ): Promise<ProcedureResult> {
   const input = await client.readInput();
   const clockOffset = input.now - client.elapsedMs();
-  const [reachable] = await Promise.all([
+  const reachable =
     request.kind === 'switchover'
-      ? findReachablePorts(client, listTiedAddresses(readClusterStatus(input), request.resource))
-      : [],
-    checkTargets(client, input, request),
-  ]);
+      ? await findReachablePorts(client, listTiedAddresses(readClusterStatus(input), request.resource))
+      : [];
 
   const mark = {
     command: formatProcedure(request),
@@ -92,17 +89,6 @@ export async function runProcedure(
   // The further lines of a drain name services that may be interrupted right now.
   const hasCautions = request.kind === 'drain' && result.lines.length > 1;
   return hasCautions && downtimes?.length === 0 ? result : { ...result, downtimes };
-}
-
-/** Renews the findings by which a switchover refuses a target. Without a result it goes on: the start there stops a stray copy, too. */
-async function checkTargets(
-  client: ProcedureClient,
-  input: ScheduleInput,
-  request: ProcedureRequest,
-): Promise<void> {
-  if (request.kind !== 'switchover' || request.isForced) return;
-  const nodes = listNodesToCheck(readClusterStatus(input), request);
-  await Promise.all(nodes.map(node => client.request({ kind: 'check', node })));
 }
 
 export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<ScheduleInput, MoveAction> {
