@@ -139,7 +139,7 @@ export function undoDifferences(
   const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
   const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)
-    ? failWith('the change has set a password, and the record of events has no passwords')
+    ? failWith('the change has set a password or a command line, and the record of events has neither')
     : { ...result, warnings: [...result.warnings, ...(ids.length === 0 ? [] : [warning])] };
 }
 
