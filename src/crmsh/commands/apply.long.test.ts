@@ -259,9 +259,13 @@ test('a note that an agent writes during an application stays', async () => {
   const concurrent = [
     createWrite(cib, applyChange(cib, { update: 'node 1: n attributes master-a=5' }, 0).cib),
   ];
-  const request = async write => [...concurrent.splice(0), write].map(send).at(-1);
+  const request = async write =>
+    write.kind === 'cib' ? [...concurrent.splice(0), write].map(send).at(-1) : { ok: true };
   const client = { readInput: async () => ({ cib, now: 0 }), request, isInterrupted: () => false };
-  const prepare = async input => planApplication(input, { text: 'node n attributes rack=1' });
+  const prepare = async input => ({
+    ...planApplication(input, { text: 'node n attributes rack=1' }),
+    inspect: async () => [],
+  });
   assert.equal((await applyFile(client, { prepare, allowed: [], isCheck: false })).changed, true);
   assert.match(formatText(cib), /master-a=5 rack=1/);
 });

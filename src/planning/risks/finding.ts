@@ -7,10 +7,10 @@ import { type ConfigurationHarm, HARMS, type HostHarm } from '../../core/model/h
 import type { JudgedPlan, Plan } from '../plan.ts';
 import type { Risk, RiskKind } from './risk.ts';
 
-/** A `refused` change is not sent. A terminal confirms an `asked` one, and `apply` needs `--allow` for it. A `warned` one only prints. */
-export type Verdict = 'refused' | 'asked' | 'warned';
-
-/** `kind` is the word for the API and for `--allow`. */
+/**
+ * A `refused` change is not sent. A terminal confirms an `asked` one, and `apply` needs `--allow` for it. A `warned` one only prints.
+ * `kind` is the word for the API and for `--allow`.
+ */
 type Rule =
   { readonly verdict: 'refused' | 'asked'; readonly kind: RiskKind } | { readonly verdict: 'warned' };
 
