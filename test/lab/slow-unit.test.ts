@@ -60,6 +60,9 @@ testOnHosts('a unit that stops slowly', 2, async (hosts, context) => {
     await hosts.executeOnAll('test -e /run/same-boot');
     assert.match(await hosts.execute(host, 'cat /var/lib/saved'), /saved/);
     assert.doesNotMatch(await run('crm_mon -1'), /Failed/);
+
+    // The limit on node2 is above 120 s.
+    await run('crm configure default-timeouts plain');
   });
 
   await context.test(

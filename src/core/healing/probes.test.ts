@@ -9,7 +9,6 @@ import {
   PAUSE_MS,
   PROBED,
   RUNNING,
-  report,
   reportFatalFailure,
   reportProbes,
   run,
