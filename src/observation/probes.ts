@@ -71,8 +71,9 @@ const PROBES = {
   units,
   sbd,
   hasDlm: probeTest('pidof dlm_controld'),
-  /** Whether the CIB on the host's disk has resources. */
-  hasResources: probeTest(`grep -Eqs '<(primitive|bundle) ' /var/lib/pacemaker/cib/cib.xml`),
+  /** Whether the CIB on the host's disk has resources. If its file is missing or cut off, the node starts from a backup. */
+  hasResources: probeTest(`(cd /var/lib/pacemaker/cib && set -- cib.xml &&
+  { grep -qs '</cib>' cib.xml || set -- cib.xml cib-*.raw; } && grep -Eqs '<(primitive|bundle) ' "$@")`),
   /** Absent if Corosync does not answer. */
   votes: { script: 'timeout 10 corosync-quorumtool -s -i', read: parseVotes },
   /** The addresses of the nodes and of the quorum device, as the running Corosync has them. */
