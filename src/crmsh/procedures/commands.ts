@@ -137,13 +137,14 @@ const BACKUP: Command = {
 
 const RESTORE: Command = {
   ...PROCEDURE,
-  usage: 'FILE [-y] [--timeout TIME] [--plan]',
+  usage: 'FILE [-y] [--erase] [--timeout TIME] [--plan]',
   summary:
     'create the cluster of a backup on new hosts, or give a running cluster its configuration and secrets',
   help: `New hosts need the old names, the package and the services. A running cluster keeps the state of its agents, its nodes,
 and its settings of Corosync and sbd. The command shows its plan and asks.
 
 -y, --yes        begin without a confirmation
+--erase          replace a stopped cluster that has resources and another name
 ${TIMEOUT_HELP}
 
 ${STATUS_HELP}`,

@@ -70,7 +70,7 @@ export async function prepareHosts(
     const advice =
       name === findValue(corosync, 'totem.cluster_name')
         ? `restore the backup there, or add this host with "crm cluster join -c ${member.name}"`
-        : 'stop it first with "crm cluster stop --all"';
+        : 'stop it first with "crm cluster stop --all", and add --erase';
     return session.error(`${member.name} runs the cluster ${name} with resources; ${advice}`);
   }
   const addresses = findNewAddresses(nodes, hosts);

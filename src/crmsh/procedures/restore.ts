@@ -45,6 +45,7 @@ import { type Backup, parseBackup, readContent, type SavedFile, selectHost } fro
 import { isSecretFile, nameSecrets, readFiles, writeFiles } from './host-files.ts';
 import { describeInstallation, prepareHosts } from './restore-hosts.ts';
 import { installHosts } from './restore-install.ts';
+import { admitReplacement } from './restore-stopped.ts';
 
 interface Restore {
   readonly session: Session;
@@ -53,12 +54,18 @@ interface Restore {
   readonly cib: XmlElement;
   readonly corosync: Section;
   readonly isPlan: boolean;
+  /** The hosts count as new, whichever stopped cluster they have. */
+  readonly erases: boolean;
   readonly timeoutMs: number;
 }
 
 export async function restoreBackup(session: Session, words: readonly string[]): Promise<boolean> {
   const parsed = session.accept(
-    parseOptions(words, { ...WAIT_OPTIONS, yes: { type: 'boolean', short: 'y' } }),
+    parseOptions(words, {
+      ...WAIT_OPTIONS,
+      yes: { type: 'boolean', short: 'y' },
+      erase: { type: 'boolean' },
+    }),
   );
   if (parsed === undefined) return false;
   const [path, ...others] = parsed.positionals;
@@ -73,7 +80,8 @@ export async function restoreBackup(session: Session, words: readonly string[]):
   );
   return runWithAnswers(session, parsed.values.yes, () =>
     withClient(session, async client => {
-      const restore = { session, client, ...content, isPlan: parsed.values.plan === true, timeoutMs };
+      const { plan: isPlan = false, erase: erases = false } = parsed.values;
+      const restore = { session, client, ...content, isPlan, erases, timeoutMs };
       return (await isRunning(restore)) ? restoreRunningCluster(restore) : restoreHosts(restore);
     }),
   );
@@ -116,6 +124,8 @@ async function restoreHosts(restore: Restore): Promise<boolean> {
   const { session, client, backup, corosync, isPlan } = restore;
   const installation = await prepareHosts(session, { backup, corosync, isPlan });
   if (!installation) return false;
+  if (!restore.erases && !(await admitReplacement(session, installation, restore.cib))) return false;
+
   const services = formatNames(Object.keys(backup.census)) || 'no service';
   const steps = [
     ...describeInstallation(installation),
