@@ -89,7 +89,6 @@ testOnHosts(
 
     await context.test('a switchover names the copy on its target, and stops it', async () => {
       await shop.startStray('node2');
-      await run('crm cluster health || true');
       const output = await run('crm resource switchover shop node2 --watch 0 2>&1');
       assert.match(output, /store runs on node2 outside the cluster/);
       await shop.expectOn('node2');

@@ -6,6 +6,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { planProcedure } from '../../planning/procedures/procedure.ts';
 import { listNamedPrimaries } from '../../planning/procedures/slot-renewal.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
+import { listNodesToCheck } from '../../planning/procedures/stray-copies.ts';
 import { MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
 import {
   MAY_STOP_OPTION,
@@ -52,7 +53,12 @@ async function carryOut(
     const request =
       given.kind === 'drain' ? { ...given, keepsQuorum: (await queryVotes(session))(given.node) } : given;
     const observed = await client.readInput();
-    const named = listNamedPrimaries(readClusterStatus(observed), request);
+    const status = readClusterStatus(observed);
+    const named = listNamedPrimaries(status, request);
+
+    // The findings of the plan need new facts. A node without a result does not hold the move up: its executor stops a stray copy.
+    const targets = request.kind === 'switchover' && !options.plan ? listNodesToCheck(status, request) : [];
+    await Promise.all(targets.map(node => client.request({ kind: 'check', node })));
     const input = options.plan ? observed : await renewSlots(client, named);
     const durations = options.plan ? await queryDurations(session) : undefined;
     const planned = planProcedure(input, request, { durations });
