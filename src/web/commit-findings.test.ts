@@ -17,7 +17,7 @@ function answerInspections(context, { cluster }) {
     const limits = units.map(type => ({ type, start: 90, stop: 300, stopSteps: 1, killsProcesses: true }));
     return {
       ok: true,
-      output: encodeTaskAnswer({ kind: 'inspected', harms: [], tests: { limits, results } }),
+      output: encodeTaskAnswer({ kind: 'inspected', harms: [], tests: { limits, advice: [], results } }),
     };
   });
   return inspections;

@@ -298,14 +298,14 @@ const OF_HOSTS = {
     present: define('web'),
     added: UNIT,
     deleted: ['op-options'],
-    rewrite: reportOnHosts({ tests: { limits: [SLOW_UNIT], results: [] } }),
+    rewrite: reportOnHosts({ tests: { limits: [SLOW_UNIT], advice: [], results: [] } }),
     sentence: /gives app 300 s to stop, but its stop timeout is 120 s/,
   },
   'rejected-parameters': {
     present: define('web', 'params fake=one'),
     added: define('web', 'params fake=two'),
     rewrite: reportOnHosts({
-      tests: { limits: [], results: [{ resource: 'web', kind: 'rejection', text: 'no' }] },
+      tests: { limits: [], advice: [], results: [{ resource: 'web', kind: 'rejection', text: 'no' }] },
     }),
     sentence: /web is running, and may not start again: on \w, its agent rejects the new parameters/,
     lines: {

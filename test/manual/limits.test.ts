@@ -11,7 +11,8 @@ const CONSTANTS = {
   'bytes of an input file, also after decompression': 'core/base/encoding.ts MAX_INPUT_BYTES',
   'characters of a file for `crm apply`': 'planning/apply/file-size.ts MAX_FILE_LENGTH',
   'words of such a file': 'planning/apply/file-size.ts MAX_FILE_WORDS',
-  'statements of such a file': 'planning/apply/file-size.ts MAX_FILE_STATEMENTS',
+  'statements of such a file, with those that its recipe lines give':
+    'planning/apply/file-size.ts MAX_FILE_STATEMENTS',
   'levels of nested elements in the CIB': 'core/xml/printable.ts MAX_LEVELS',
   'characters of the name of a node': 'core/base/shape.ts MAX_NAME_LENGTH',
   'characters of a regular expression': 'core/base/pattern.ts MAX_LENGTH',
