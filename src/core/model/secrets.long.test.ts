@@ -8,7 +8,6 @@ import { startServer } from '../../../test/support/clusters/simulated-server.ts'
 import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { maskFiles } from '../../../test/support/hosts/masked-report.ts';
 import { createSecretFilter } from '../../host/agents/secret-filter.ts';
-import { createRejection } from '../../planning/agents/changed-agents.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
 import { hideSecrets } from '../../planning/secrets.ts';
@@ -99,10 +98,7 @@ test('a report has no secret, and its files stay valid', async context => {
 test('the output of an agent has no secret in a log, an alert or a warning', () => {
   const output = `visible\n${Object.values(SECRETS).join('\n')}\nplum10 was refused`;
   assertHidden(createSecretFilter(SECRETS)(output), 'the log');
-  assertHidden(
-    createRejection({ primitive: { id: 'shop', values: Object.entries(SECRETS) } }, output),
-    'a rejection',
-  );
+  assertHidden(hideInOutput(output, Object.entries(SECRETS)), 'a rejection');
 });
 
 test('the draft of the page shows no secret, and the shell saves no line with one', () => {

@@ -48,7 +48,7 @@ test('an old password comes from the saved CIBs of the node, and is never printe
   save('cib-7.raw');
   cluster.configure(define('passwd=second'));
   save('cib.xml');
-  assert.match((await crm('configure undo')).errors, /the record of events has no passwords/);
+  assert.match((await crm('configure undo')).errors, /the record of events has neither/);
   mkdirSync(join(folder, 'cib'));
   for (const [name, [text, time]] of files) {
     writeFileSync(join(folder, 'cib', name), text);

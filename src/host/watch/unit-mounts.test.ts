@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { replaceInFs, ServiceHost, service } from '../../../test/support/hosts/service-host.ts';
 import { Systemd } from '../agents/systemd.ts';
 import { SystemdConnection } from '../agents/systemd-connection.ts';
-import { MOUNTS } from './host-objects.ts';
+import { MOUNTS } from './mount-table.ts';
 
 const SECOND = 1_000_000;
 const store = {
