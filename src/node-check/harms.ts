@@ -42,7 +42,7 @@ const NO_LAYOUT: Layout = { services: [], clones: [] };
 async function findHarms(
   access: HostAccess,
   host: ClusterHost,
-  { candidates, questions: { layout = NO_LAYOUT, moves } }: Job,
+  { candidates, questions: { layout = NO_LAYOUT, movers = [] } }: Job,
 ): Promise<readonly FoundHarm[] | Failure> {
   const inquiries: Inquiry[] = [];
   const inquire = (folders: readonly string[]): Inquiry => {
@@ -58,9 +58,9 @@ async function findHarms(
     ...candidate,
     parameters: toParameterMap(candidate.parameters),
   }));
-  const [units, leftFiles = []] = await Promise.all([
+  const [units, leftFiles] = await Promise.all([
     readUnits(inquire([]), services),
-    moves && findLeftFiles(moves, inquire),
+    findLeftFiles(movers, inquire),
   ]);
   const [gap] = inquiries.flatMap(({ failures }) => [...failures]);
   if (gap !== undefined) return failWith(gap);

@@ -10,6 +10,10 @@ const disk = (folder: string): string => `primitive files Filesystem device=nas:
 const onDisk = (folder: string): string => `${disk(folder)}\n${UNIT}\ngroup site files shop`;
 const ban = (id: string, score: string): string => `location ${id} shop ${score}: node1`;
 
+const colocate = (score: string): string => `colocation tie ${score}: shop files`;
+const OWN_DISK = disk('/var/lib/shop');
+const ORDER = 'order first Mandatory: files shop';
+
 const LEFT = /^node2: shop.service keeps its files in \/var\/lib\/shop, .*storage=external/;
 const ACCEPTED = /^$/;
 
@@ -17,6 +21,24 @@ for (const [title, setup, before, change, expected] of [
   ['a new unit with a StateDirectory', STATE, '', UNIT, LEFT],
   ['a new unit without one', '', '', UNIT, ACCEPTED],
   ['that folder on a disk', STATE, '', onDisk('/var/lib/shop'), ACCEPTED],
+  ['that disk without a tie', STATE, '', `${OWN_DISK}\n${UNIT}`, LEFT],
+  ['that disk after the unit', STATE, '', `${OWN_DISK}\n${UNIT}\ngroup site shop files`, LEFT],
+  ['only an order after that disk', STATE, '', `${OWN_DISK}\n${UNIT}\n${ORDER}`, LEFT],
+  ['an order and a colocation', STATE, '', `${OWN_DISK}\n${UNIT}\n${ORDER}\n${colocate('inf')}`, ACCEPTED],
+  [
+    'a weakened colocation',
+    STATE,
+    `${OWN_DISK}\n${UNIT}\n${ORDER}\n${colocate('inf')}`,
+    colocate('100'),
+    LEFT,
+  ],
+  [
+    'an order after a clone of that disk',
+    STATE,
+    '',
+    `${OWN_DISK}\nclone all files\n${UNIT}\n${ORDER.replace('files', 'all')}`,
+    ACCEPTED,
+  ],
   ['a disk in another folder', STATE, '', onDisk('/srv/other'), LEFT],
   [
     'a link from that folder to the disk',

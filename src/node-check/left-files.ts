@@ -1,6 +1,6 @@
 /** A unit that moves without its data answers from an empty folder on the next host, and each monitor succeeds. */
 
-import type { FoundHarm, Mover, Moves } from '../core/messages/inspection.ts';
+import type { Disks, FoundHarm, Mover } from '../core/messages/inspection.ts';
 import type { UnitProperties } from '../system/systemd/unit-properties.ts';
 import { locate, readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
@@ -19,10 +19,10 @@ const DATABASES = [
 
 const findDatabase = (unit: UnitProperties) => DATABASES.find(({ units }) => units.test(unit.getText('Id')));
 
-/** One side of a change: the host with the disks that the cluster has then, and whether the unit depends on one. */
+/** One side of a change: the host with the disks that the unit has then, and whether the unit depends on one. */
 interface Side {
   readonly inquiry: Inquiry;
-  readonly storage: Mover['storage'];
+  readonly storage: Disks['storage'];
 }
 
 /** The host follows links, and has no location for a path on a disk of the cluster. */
@@ -54,26 +54,30 @@ function describeLeftFolder(id: string, unit: UnitProperties, folder: string): s
   const declaration = `If no files must follow it, declare that with storage=external, in the recipe or as a meta attribute of ${id}`;
   const database = findDatabase(unit);
   return database === undefined
-    ? `${name} keeps its files in ${folder}, which is on no disk of the cluster, so ${id} would move without them; mount a shared disk there, as with device= and directory= of the recipe application. ${declaration}`
+    ? `${name} keeps its files in ${folder}, which is on no disk that the cluster mounts for it, so ${id} would move without them; mount a shared disk there, before it in one group, as with device= and directory= of the recipe application. ${declaration}`
     : `${name} is a database without a disk of the cluster, so ${id} would move without its data; use the recipe ${database.recipes}, or put it into one group with its disk. ${declaration}`;
 }
 
 /** `inquire` returns the inquiry of this host for a list of the cluster's folders. */
 export async function findLeftFiles(
-  { movers, folders, formerFolders }: Moves,
+  movers: readonly Mover[],
   inquire: (folders: readonly string[]) => Inquiry,
 ): Promise<readonly FoundHarm[]> {
-  const [inquiry, formerInquiry] = [inquire(folders), inquire(formerFolders)];
-  const harms = movers.map(async ({ id, type, storage, formerStorage }): Promise<readonly FoundHarm[]> => {
-    const name = findUnitName(type);
-    const unit = name === undefined ? undefined : await readUnit(inquiry, name);
+  // The units with the same folders share the processes of one inquiry.
+  const inquiries = new Map<string, Inquiry>();
+  const getSide = ({ storage, folders }: Disks): Side => ({
+    storage,
+    inquiry: inquiries.getOrInsertComputed(folders.join('\n'), () => inquire(folders)),
+  });
+
+  const harms = movers.map(async ({ id, type, disks, formerDisks }): Promise<readonly FoundHarm[]> => {
+    const [name, side] = [findUnitName(type), getSide(disks)];
+    const unit = name === undefined ? undefined : await readUnit(side.inquiry, name);
     if (unit?.getText('LoadState') !== 'loaded') return [];
 
     // An old harm blocks no other change.
-    const left = await listLeftFolders({ inquiry, storage }, unit);
-    const old = formerStorage
-      ? await listLeftFolders({ inquiry: formerInquiry, storage: formerStorage }, unit)
-      : [];
+    const left = await listLeftFolders(side, unit);
+    const old = formerDisks ? await listLeftFolders(getSide(formerDisks), unit) : [];
     const folder = left.find(path => !old.includes(path));
     if (folder === undefined) return [];
     return [{ resource: id, cause: 'left-files', text: describeLeftFolder(id, unit, folder) }];

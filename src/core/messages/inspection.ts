@@ -76,13 +76,13 @@ export type Layout = TypeOf<typeof LAYOUT>;
 /** As in `planning/agents/host-services.ts`. */
 const STORAGE = oneOf('present', 'moving', 'unknown');
 
-/** A unit that can move to another host. It has `formerStorage` if it could do so before the change. */
-const MOVER = openRecord({ id: TEXT, type: TEXT, storage: STORAGE, formerStorage: optional(STORAGE) });
-export type Mover = TypeOf<typeof MOVER>;
+/** The storage on which a unit depends, and the folders that the cluster mounts before it on its host. */
+const DISKS = openRecord({ storage: STORAGE, folders: list(TEXT) });
+export type Disks = TypeOf<typeof DISKS>;
 
-/** The folders are those of the cluster's disks, after and before the change. */
-const MOVES = openRecord({ movers: list(MOVER), folders: list(TEXT), formerFolders: list(TEXT) });
-export type Moves = TypeOf<typeof MOVES>;
+/** A unit that can move to another host. It has `formerDisks` if it could do so before the change. */
+const MOVER = openRecord({ id: TEXT, type: TEXT, disks: DISKS, formerDisks: optional(DISKS) });
+export type Mover = TypeOf<typeof MOVER>;
 
 /** A primitive that is new, or that gets another agent or other parameters. */
 const TESTED_SERVICE = openRecord({
@@ -129,7 +129,7 @@ export type Tests = TypeOf<typeof TESTS>;
 
 export const QUESTIONS = openRecord({
   layout: optional(LAYOUT),
-  moves: optional(MOVES),
+  movers: optional(list(MOVER)),
   tests: optional(TESTS),
 });
 type Questions = TypeOf<typeof QUESTIONS>;
@@ -144,12 +144,15 @@ export interface Job {
 const MAX_VALIDATIONS = 5;
 
 /** Returns no part for a job that asks nothing. */
-export function splitJob({ candidates: all, questions: { layout, moves, tests } }: Job): readonly Job[] {
+export function splitJob({
+  candidates: all,
+  questions: { layout, movers: allMovers, tests },
+}: Job): readonly Job[] {
   const parts: Job[] = [];
   for (let i = 0; ; i += 1) {
     const take = <Item>(items: readonly Item[] = [], size = MAX_CANDIDATES) =>
       items.slice(i * size, (i + 1) * size);
-    const [candidates, movers] = [take(all), take(moves?.movers)];
+    const [candidates, movers] = [take(all), take(allMovers)];
     const [units, advisers, services, validations] = [
       take(tests?.units),
       take(tests?.advisers),
@@ -161,7 +164,7 @@ export function splitJob({ candidates: all, questions: { layout, moves, tests } 
     if (candidates.length + movers.length === 0 && !hasTests) return parts;
     const questions = {
       ...(layout && candidates.length > 0 && { layout }),
-      ...(moves && movers.length > 0 && { moves: { ...moves, movers } }),
+      ...(movers.length > 0 && { movers }),
       ...(tests && hasTests && { tests: { ...tests, units, advisers, services, validations } }),
     };
     parts.push({ candidates, questions });

@@ -20,7 +20,7 @@ const OF_HOSTS = {
   'boot-start': 'anything but the cluster can start the service, as an enabled unit or the job of a timer',
   'boot-mount': 'anything but the cluster can mount the disk or the folder, as a line of /etc/fstab',
   'left-files':
-    'the unit has a StateDirectory= on no disk of the cluster, or is that of a database without a disk',
+    'the unit has a StateDirectory= on no disk that the cluster mounts for it, or is that of a database without a disk',
   'present-mount': 'a host has mounted the disk in another folder',
   'same-disk': 'another resource mounts the disk under another name',
   'hidden-files': 'a host has files in the mount point, which the disk would hide',

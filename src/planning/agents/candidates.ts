@@ -10,7 +10,7 @@ import {
   type Candidate,
   INSPECTED_PARAMETERS,
   type Job,
-  type Moves,
+  type Mover,
 } from '../../core/messages/inspection.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
@@ -145,17 +145,17 @@ export function listInspections(
 }
 
 /** Asks each online host about the units that it may run. */
-export function addMoves(
+export function addMovers(
   changed: ScheduleInput,
   inspections: readonly Inspection[],
-  moves: Moves | undefined,
+  allMovers: readonly Mover[],
 ): readonly Inspection[] {
-  if (moves === undefined) return inspections;
+  if (allMovers.length === 0) return inspections;
 
   const status = readClusterStatus(changed);
   return listHostNodes(status).flatMap(node => {
     const inspection = inspections.find(other => other.node === node.name);
-    const movers = moves.movers.filter(({ id }) => !findBarredPrimitives(status).get(node)?.has(id));
+    const movers = allMovers.filter(({ id }) => !findBarredPrimitives(status).get(node)?.has(id));
     if (!node.online || movers.length === 0) return inspection ?? [];
 
     const { candidates = [], questions } = inspection ?? {};
@@ -165,7 +165,7 @@ export function addMoves(
       isRemote,
       isDown: false,
       candidates,
-      questions: { ...questions, moves: { ...moves, movers } },
+      questions: { ...questions, movers },
     };
   });
 }

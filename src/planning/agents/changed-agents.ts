@@ -3,10 +3,10 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
-import { addMoves, type Inspection, listInspections } from './candidates.ts';
+import { addMovers, type Inspection, listInspections } from './candidates.ts';
 import { type ChangedPrimitive, hasOtherCall, listChangedPrimitives } from './changed-primitives.ts';
 import { listHostTests, type NodeTests } from './host-tests.ts';
-import { findMoves } from './layout.ts';
+import { listChangedMovers } from './layout.ts';
 import { type AgentStop, listShortenedStops } from './short-stops.ts';
 
 export interface AgentChanges {
@@ -27,7 +27,7 @@ export function listAgentChanges(input: ScheduleInput, changed: XmlElement): Age
   return {
     primitives,
     stops,
-    inspections: addMoves({ ...input, cib: changed }, inspections, findMoves(input, changed)),
+    inspections: addMovers({ ...input, cib: changed }, inspections, listChangedMovers(input, changed)),
     tests: listHostTests(input, changed, { primitives, stops }),
     alerts: listNewAlertAgents(input.cib, changed),
   };

@@ -126,7 +126,14 @@ export function classifyStorage(
 
 /** The paths that exist only where some resource is active. */
 export const listDiskFolders = (status: ClusterStatus, node?: NodeStatus): readonly string[] =>
-  [...indexResources(status).values()].flatMap(resource => {
+  listFoldersOf(status, [...indexResources(status).values()], node);
+
+export const listFoldersOf = (
+  status: ClusterStatus,
+  resources: readonly ResourceStatus[],
+  node?: NodeStatus,
+): readonly string[] =>
+  resources.flatMap(resource => {
     const type = resource.agent?.type ?? '';
     if (type.endsWith('.mount'))
       return `/${type.slice(0, -'.mount'.length)}`

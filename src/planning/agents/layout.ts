@@ -1,5 +1,6 @@
 /** Which units and disks of the cluster stay together, and which units can move away from their files. */
 
+import { memoize } from '../../core/base/memoize.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { findBarredPrimitives } from '../../core/health/barred-primitives.ts';
 import { listHostNodes } from '../../core/health/node-checks.ts';
@@ -8,20 +9,22 @@ import { listServices } from '../../core/health/settings.ts';
 import {
   getPrimitiveId,
   indexResources,
+  listCompanions,
   listTies,
   reverseTie,
   traceDependents,
 } from '../../core/health/ties.ts';
-import type { Layout, Mover, Moves } from '../../core/messages/inspection.ts';
+import type { Layout, Mover } from '../../core/messages/inspection.ts';
 import { isCommandId } from '../../core/model/command-ids.ts';
 import { mayBeUnit } from '../../core/model/known-agents.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { compareConfigurations } from '../risks/comparison.ts';
-import { classifyStorage, listDiskFolders, listRequired } from './host-services.ts';
+import { classifyStorage, listFoldersOf, listRequired } from './host-services.ts';
 
 function listParts(status: ClusterStatus, service: ResourceStatus): readonly string[] {
   const { agent, flags } = service;
@@ -54,6 +57,25 @@ export function describeLayout(status: ClusterStatus): Layout {
   };
 }
 
+const traceEarlier = memoize((status: ClusterStatus) =>
+  traceDependents(
+    listTies(status)
+      .filter(({ kind }) => kind === 'order')
+      .map(reverseTie),
+  ),
+);
+
+/** A disk that can be on another host, or that is mounted only after the unit has started, leaves it an empty folder. */
+function listOwnFolders(status: ClusterStatus, id: string): readonly string[] {
+  const earlier = [...traceEarlier(status)([id])].flatMap(part => indexResources(status).get(part) ?? []);
+  if (listFoldersOf(status, earlier).length === 0) return [];
+
+  const companions = listCompanions(status, id);
+  const isOnSameHost = (resource: ResourceStatus): boolean =>
+    findPlainClone(resource) !== undefined || companions.has(stripInstanceNumber(resource.id));
+  return listFoldersOf(status, earlier.filter(isOnSameHost));
+}
+
 /** The units that can run on several hosts, one at a time, and whose files must follow them. */
 function listMovers(status: ClusterStatus): readonly Mover[] {
   const barred = findBarredPrimitives(status);
@@ -65,7 +87,8 @@ function listMovers(status: ClusterStatus): readonly Mover[] {
     const hosts = listHostNodes(status).filter(node => !barred.get(node)?.has(id));
     if (copies > 1 || hosts.length < 2) return [];
 
-    return { id, type: agent.type, storage: classifyStorage(listRequired(status, id), new Set()) };
+    const storage = classifyStorage(listRequired(status, id), new Set());
+    return { id, type: agent.type, disks: { storage, folders: listOwnFolders(status, id) } };
   });
 }
 
@@ -76,23 +99,23 @@ const formatLastingConstraints = (cib: XmlElement): string =>
     .map(constraint => formatXml(constraint))
     .join();
 
-/** The units that are new, that can move only now, or that may lose a disk. Nothing if there is none. */
-export function findMoves(input: ScheduleInput, changed: XmlElement): Moves | undefined {
+/** The units that are new, that can move only now, or that may lose a disk. */
+export function listChangedMovers(input: ScheduleInput, changed: XmlElement): readonly Mover[] {
   const isSame =
     sectionOf(input.cib, 'resources') === sectionOf(changed, 'resources') &&
     formatLastingConstraints(input.cib) === formatLastingConstraints(changed);
-  if (isSame) return undefined;
-
-  const { before, after } = compareConfigurations(input, changed);
-  const [formerFolders, folders] = [listDiskFolders(before), listDiskFolders(after)];
-  const losesFolder = formerFolders.some(folder => !folders.includes(folder));
+  if (isSame) return [];
 
   // By the unit: a new id adds no harm.
-  const formerStorages = new Map(listMovers(before).map(({ type, storage }) => [type, storage]));
-  const movers = listMovers(after).flatMap(mover => {
-    const formerStorage = formerStorages.get(mover.type);
-    if (formerStorage === undefined) return mover;
-    return losesFolder || formerStorage !== mover.storage ? { ...mover, formerStorage } : [];
+  const { before, after } = compareConfigurations(input, changed);
+  const formerByType = new Map(listMovers(before).map(({ type, disks }) => [type, disks]));
+
+  return listMovers(after).flatMap(mover => {
+    const formerDisks = formerByType.get(mover.type);
+    if (formerDisks === undefined) return mover;
+
+    const { storage, folders } = mover.disks;
+    const losesFolder = formerDisks.folders.some(folder => !folders.includes(folder));
+    return losesFolder || formerDisks.storage !== storage ? { ...mover, formerDisks } : [];
   });
-  return movers.length === 0 ? undefined : { movers, folders, formerFolders };
 }

@@ -184,7 +184,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'choice',
     values: ['external'],
     summary: 'Declares that no files must follow the service to another node',
-    help: 'Without it, a unit that can move is refused if its StateDirectory= is on no disk of the cluster. Set it if all nodes see the same files, as on a filer, or if the files of a node may stay behind.',
+    help: 'Without it, a unit that can move is refused if its StateDirectory= is on no disk that the cluster mounts for it. Set it if all nodes see the same files, as on a filer, or if the files of a node may stay behind.',
   },
   {
     name: 'container-attribute-target',
