@@ -54,7 +54,11 @@ test('a primitive overrides its template, that its parents, and those the defaul
 
 test('an unmanaged resource, and one in maintenance, has no early monitor', () => {
   const resources = `<group id="g">${meta({ 'is-managed': 'false' })}${primitive('a')}</group>${primitive('b', meta({ maintenance: 'true' }))}${primitive('c')}`;
-  assert.deepEqual(read(resources, EARLY).table, { c: { monitorsEarly: true } });
+  assert.deepEqual(read(resources, EARLY).table, {
+    a: { isUnmanaged: true },
+    b: { isUnmanaged: true },
+    c: { monitorsEarly: true },
+  });
 });
 
 test('the containers of a bundle have its options, a primitive with a similar name has not', () => {
@@ -90,7 +94,7 @@ test('the check is not inherited, a wrong value is ignored, and an unmanaged res
   );
   assert.deepEqual(table, {
     own: { checkUrl },
-    unmanaged: { checkUrl },
+    unmanaged: { checkUrl, isUnmanaged: true },
     web: { checkUrl, restartAfterMs: 20_000 },
     cut: { checkUrl },
   });
@@ -140,6 +144,7 @@ test('a file system and a database have verify-stop, unless they set or inherit 
     Filesystem: { verifiesStop: true, watchesWrites: true },
   });
   assert.deepEqual(read(ofType('redis') + ofType('Filesystem'), meta({ 'verify-stop': 'false' })).table, {
+    redis: {},
     Filesystem: { watchesWrites: true },
   });
 });
@@ -150,8 +155,11 @@ test('any value of verify-writes replaces its default', () => {
   assert.deepEqual(readOptions('false'), { verifiesStop: true });
 });
 
-test('beside a file system, the table marks the unmanaged resources', () => {
+test('the table marks the unmanaged resources, also when the last file system is removed', () => {
   const repair = primitive('repair', meta({ maintenance: 'true' }));
   assert.deepEqual(read(repair + ofType('Filesystem')).table.repair, { isUnmanaged: true });
-  assert.equal(read(repair + ofType('mysql')).table.repair, undefined);
+  assert.deepEqual(read(repair).table.repair, { isUnmanaged: true });
 });
+
+test('a database with verify-stop=false has an entry, so that it does not count as removed', () =>
+  assert.deepEqual(read(ofType('mysql', meta({ 'verify-stop': 'false' }))).table, { mysql: {} }));

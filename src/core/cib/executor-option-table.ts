@@ -9,11 +9,11 @@ import {
   type ExecutorOptionTable,
   formatBundleKey,
   hasDefaultOption,
+  holdsData,
   isAnyOptionOn,
   isManaged,
   readExecutorOptions,
 } from '../model/executor-options.ts';
-import { isFilesystemAgent } from '../model/mount-parameters.ts';
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
@@ -27,7 +27,11 @@ export interface ConfiguredOptions {
   readonly nextChange: Instant | undefined;
 }
 
-const NAMES: ReadonlySet<string | undefined> = new Set(EXECUTOR_OPTION_NAMES);
+const NAMES: ReadonlySet<string | undefined> = new Set([
+  ...EXECUTOR_OPTION_NAMES,
+  'is-managed',
+  'maintenance',
+]);
 const PARENTS: ReadonlySet<string> = new Set(['group', 'clone', 'master', 'bundle']);
 
 function turnsOptionOn(xml: XmlElement): boolean {
@@ -46,7 +50,7 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
   const ids = idIndexOf(cib);
   const options = new Map<string, ExecutorOptions>();
   const unmanaged: string[] = [];
-  let hasFileSystem = false;
+  const dataHolders = new Set<string>();
   let nextChange: Instant | undefined;
   const read = (key: string, xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     const resource = readResourceMeta(xml, ancestors, { ids, time });
@@ -54,7 +58,7 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
     const { meta, ownMeta, agent } = resource;
     options.set(key, readExecutorOptions(meta, xml.name === 'primitive' ? { ownMeta, agent } : {}));
     if (!isManaged(meta)) unmanaged.push(key);
-    hasFileSystem ||= agent !== undefined && isFilesystemAgent(agent);
+    if (agent !== undefined && holdsData(agent)) dataHolders.add(key);
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     if (xml.name === 'primitive') read(idOf(xml) ?? '', xml, ancestors);
@@ -63,13 +67,14 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
   };
   for (const top of tops) visit(top, outermost);
 
-  // The stop of a file system ends the containers that keep its disk, but no unmanaged one.
-  if (hasFileSystem)
-    for (const key of unmanaged) options.set(key, { ...options.get(key), isUnmanaged: true });
+  // The stop of a file system ends the containers that keep its disk, but no unmanaged one. That file system can be a removed one.
+  for (const key of unmanaged) options.set(key, { ...options.get(key), isUnmanaged: true });
 
-  // Without an entry, a primitive that is named like a part of a bundle would get the options of that bundle.
+  // Without an entry, a primitive that is named like a part of a bundle would get the options of that bundle,
+  // and a file system with `verify-stop=false` would count as removed.
   const entries = [...options].filter(
-    ([id, value]) => isAnyOptionOn(value) || options.has(formatBundleKey(findBundleId(id))),
+    ([id, value]) =>
+      isAnyOptionOn(value) || dataHolders.has(id) || options.has(formatBundleKey(findBundleId(id))),
   );
   return { table: entries.length === 0 ? EMPTY_OPTION_TABLE : Object.fromEntries(entries), nextChange };
 }

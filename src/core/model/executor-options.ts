@@ -122,7 +122,7 @@ type OptionKey = keyof typeof EXECUTOR_OPTIONS;
 export type ExecutorOptions = {
   readonly [Key in OptionKey]?: NonNullable<ReturnType<(typeof EXECUTOR_OPTIONS)[Key]['parse']>>;
 } & {
-  /** Only in the table of a cluster that has a file system: see `executor/disk-spares.ts`. */
+  /** For the stop of a file system: see `executor/disk-spares.ts`. */
   readonly isUnmanaged?: true;
 };
 

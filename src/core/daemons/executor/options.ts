@@ -5,15 +5,28 @@ import {
   type ExecutorOptions,
   type ExecutorOptionTable,
   findExecutorOptions,
+  holdsData,
   NO_OPTIONS,
 } from '../../model/executor-options.ts';
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
+const OF_REMOVED_DATA: ExecutorOptions = { verifiesStop: true };
+
+/** `cibadmin` deletes a resource before its stop. A container could then keep the disk of a file system, and no resource would show that. */
+function findConfiguredOptions(
+  table: ExecutorOptionTable,
+  { resource, agent, operation }: ExecutorAction,
+): ExecutorOptions {
+  const options = findExecutorOptions(table, resource);
+  const isRemovedData = options === NO_OPTIONS && operation === 'stop' && holdsData(agent);
+  return isRemovedData ? OF_REMOVED_DATA : options;
+}
+
 /** A connection has no options, because its loss counts at once. A fence device has no processes, so only `monitor-retries` applies. */
 export function getOptions(state: ExecutorState, action: ExecutorAction): ExecutorOptions {
   // `pacemaker-remoted` has no table, and gets the options with each action.
-  const options = action.options ?? findExecutorOptions(state.options, action.resource);
+  const options = action.options ?? findConfiguredOptions(state.options, action);
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
     return NO_OPTIONS;
 

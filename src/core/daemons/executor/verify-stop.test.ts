@@ -186,3 +186,17 @@ test('the stop of a file system gets the other mounts and the unmanaged resource
     services: [{ resource: 'repair', agent, parameters: { directory: '/repair' } }],
   });
 });
+
+for (const [title, options, actionOptions, isVerified] of [
+  ['that is no longer configured', {}, undefined, true],
+  ['with verify-stop=false', { web: {} }, undefined, false],
+  ['on a remote node, for which its holder has sent no option,', {}, {}, false],
+] as const)
+  test(`the stop of a file system ${title} is ${isVerified ? '' : 'not '}verified`, () => {
+    const bench = new ExecutorBench();
+    const agent = { standard: 'ocf', provider: 'heartbeat', type: 'Filesystem' };
+    bench.request({ kind: 'set-options', options });
+
+    bench.request({ kind: 'execute', action: createAction(1, 'stop', { agent, options: actionOptions }) });
+    assert.equal(bench.lastSpawn.listsParts === true, isVerified);
+  });

@@ -241,9 +241,9 @@ test('the subject has a fencing that fails', () => {
 
 test('the subject has the fencing after a failed stop', () => {
   const { cluster, take } = startCluster();
-  cluster.misbehave('mail', 'stop', 'node3', { duration: 100_000 });
+  cluster.misbehave('mail', 'stop', 'node3', { duration: 200_000 });
   cluster.kill('mail');
-  assert.match(listTexts(take(120_000)).at(-1), /monitor of mail .*; node3 was fenced; /);
+  assert.match(listTexts(take(220_000)).at(-1), /monitor of mail .*; node3 was fenced; /);
 });
 
 for (const stopMs of [100, 15_000])

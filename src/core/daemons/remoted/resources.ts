@@ -4,6 +4,7 @@ import { durationBetween, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ExecutorResult } from '../../messages/executor.ts';
 import type { RemoteAction, RemoteAgent, RemoteOperation, RemoteResult } from '../../messages/remote.ts';
+import { NO_OPTIONS } from '../../model/executor-options.ts';
 import { CODES, createNumber, log, sendToAll, type Turn, without } from './state.ts';
 
 export const MAX_KEPT_RESULTS = 5000;
@@ -53,7 +54,12 @@ export function execute(turn: Turn, action: RemoteAction, call: number): number 
   // The executor would drop the monitors before a stop without a result, but Pacemaker expects their cancellation.
   if (operation === 'stop' && interval === 0) cancelMatching(turn, other => other.resource === resource);
 
-  const request = { kind: 'execute', action: { ...action, asker: 'controller', call, agent } } as const;
+  // The holder alone chooses the options of a stop. Without any, this executor would count the resource as removed, and choose its own.
+  const options = operation === 'stop' && { options: action.options ?? NO_OPTIONS };
+  const request = {
+    kind: 'execute',
+    action: { ...action, ...options, asker: 'controller', call, agent },
+  } as const;
   turn.effects.push({ kind: 'send-to-executor', request });
   return call;
 }
