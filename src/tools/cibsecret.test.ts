@@ -11,13 +11,13 @@ import { tool } from './cibsecret.ts';
 import { executeTool } from './shared/tool.ts';
 
 /** The tool runs on a, where each call of ssh fails. `db` has the password `old`. */
-function setUp(context, nodeOfDb) {
+function setUp(context, nodeOfDb, nodeCount = 2) {
   const folder = createTestFolder(context);
   const { PATH } = process.env;
   writeFileSync(join(folder, 'ssh'), '#!/bin/sh\necho No route >&2; exit 255\n', { mode: 0o755 });
   process.env.PATH = `${folder}:${PATH}`;
   context.after(() => Object.assign(process.env, { PATH }));
-  const cluster = new ScriptedCluster(2);
+  const cluster = new ScriptedCluster(nodeCount);
   cluster.configure(`primitive db ocf:pacemaker:Dummy params passwd=old; location home db inf: ${nodeOfDb}`);
   const cibsecret = async line => {
     const parts = [];
@@ -31,6 +31,7 @@ function setUp(context, nodeOfDb) {
     return `${exit}: ${parts.join('')}`;
   };
   return {
+    cluster,
     cibsecret,
     readParameter: () => /passwd="?([^\s"]+)/.exec(formatText(readCib(cluster.node('a'))))?.[1],
     readSecret: () =>
@@ -64,4 +65,12 @@ test('a value moves to the secrets and back, and no command overwrites it by mis
     assert.match(await cibsecret(line), result);
     assert.deepEqual({ parameter: readParameter(), secret: readSecret() }, { parameter, secret }, line);
   }
+});
+
+test('a change without quorum has the warning of the other tools', async context => {
+  const { cluster, cibsecret } = setUp(context, 'a', 3);
+  for (const name of 'bc') cluster.destroy(name);
+  cluster.run(30_000);
+
+  assert.match(await cibsecret('stash db passwd'), /^ok: .*warning: This change is provisional/s);
 });

@@ -180,6 +180,9 @@ async function changeParameter(secret: Secret, ...args: readonly string[]): Prom
   if (!secret.usesCib) return;
   const { exit, errors } = await runResourceTool(secret, ...args);
   if (exit !== 'ok') throw new ToolError(exit, errors);
+
+  // The warning that the change is provisional.
+  if (errors !== '') secret.invocation.writeError(`${errors}\n`);
 }
 
 const setParameter = (secret: Secret, value: string): Promise<void> =>
