@@ -162,8 +162,8 @@ test('an interruption lasts from the stop to the start, including the resources 
   });
   const measured = { isMeasured: true, unmeasured: [] };
   assert.deepEqual(interruptions, [
-    { resource: 'res-Apache', startMs: 0, durationMs: 4321, measuredMs: 4321, boundMs: 100_000, ...measured },
-    { resource: 'res-Www-IP', startMs: 1, durationMs: 320, measuredMs: 320, boundMs: 40_000, ...measured },
+    { resource: 'res-Apache', startMs: 0, durationMs: 4321, measuredMs: 4321, boundMs: 300_000, ...measured },
+    { resource: 'res-Www-IP', startMs: 1, durationMs: 320, measuredMs: 320, boundMs: 140_000, ...measured },
   ]);
 });
 

@@ -59,7 +59,8 @@ function add(status: ClusterStatus, id: string, { name, sharing, choice }: Addit
   const values = { ...createSafeValues(recipe), id };
   if ('ip' in values) values.ip = `192.0.2.${10 + Number(id.slice(1))}`;
   if ('resource' in values) values.resource = served;
-  if ('storage' in values) values.storage = storage ?? 'site';
+  // The example of an application is the only value that it accepts.
+  if ('storage' in values && name !== 'application') values.storage = storage ?? 'site';
   if (name === 'galera') Object.assign(values, { wsrep_cluster_address: `gcomm://${NODES}`, count: '3' });
 
   const cluster = describeTargetCluster(status);
