@@ -127,8 +127,9 @@ export async function checkRefusals(
   session: Session,
   before: XmlElement,
   after: XmlElement,
+  { isWrittenLater = true } = {},
 ): Promise<boolean> {
-  const change = { before, after, write: undefined, isWrittenLater: true };
+  const change = { before, after, isWrittenLater };
   const { findings, ...judged } = await judge(session, change);
   return (
     (await admitPlan(session, { ...change, ...judged, findings: selectRefusals(findings) })) !== undefined

@@ -17,6 +17,7 @@ import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts, findNodePosition, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
+import { admitDeparture } from './departure.ts';
 import { observeWithRetry } from './observation.ts';
 import { runSetup } from './run-setup.ts';
 
@@ -74,6 +75,7 @@ async function removeOneNode(
   const removal = { node, change, isForced };
   const obstacle = findRemovalObstacle(first, removal);
   if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
+  if (!(await admitDeparture(session, first.status, node.name))) return false;
   if (!(await checkCorosyncConfiguration(session, others, formatDocument(change.document)))) return false;
   for (const text of listVoteWarnings(first, change)) session.warn(text);
   if (!(await session.confirm(`Stop all services on ${node.name} and remove it from the cluster`)))
