@@ -199,6 +199,7 @@ function forceRestart(
   const key = formatActionKey(resource.id, task, interval);
   const action = ensureAction(resource, { task, key, optional: false, demand: 'definition-changed' });
   setReason(action, 'resource definition change', true);
+  resource.hasNewParameters = true;
   triggerUnfencing(resource, node, { reason: 'Device parameters changed' });
 }
 

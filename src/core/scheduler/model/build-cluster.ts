@@ -161,6 +161,7 @@ function buildResource(
     isRestarting: false,
     stopsUnexpected: false,
     willReload: false,
+    hasNewParameters: false,
     priority: status.priority,
     stickiness: status.stickiness,
     promotionPriority: 0,

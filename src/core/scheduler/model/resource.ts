@@ -48,6 +48,8 @@ export interface Resource {
   stopsUnexpected: boolean;
   /** The agent will reload changed parameters, unless the resource is stopped or demoted. */
   willReload: boolean;
+  /** It runs with other parameters than the configured ones, and must stop for that. */
+  hasNewParameters: boolean;
   priority: number;
   stickiness: number;
   promotionPriority: number;
