@@ -172,6 +172,24 @@ order a-first Mandatory: a b`);
   assert.deepEqual(await cluster.readFailures(), []);
 }
 
+/** One write deletes the resource, and gives its disk to a new one on another host. */
+async function checkRenaming(cluster: RemoteCluster): Promise<void> {
+  const { hosts } = cluster;
+  await addVolume(cluster, 'former', MEMBER);
+  await hosts.executeOnAll('mkdir /srv/latter');
+  await hosts.execute(
+    MEMBER,
+    `systemd-run -u saver --working-directory /srv/former sh -c 'trap "trap \\"\\" TERM; sleep 5; touch saved" TERM; sleep 900 & wait'`,
+  );
+
+  const renaming = `s|"former|"latter|g; s|/srv/former|/srv/latter|; /"latter-home/s|${MEMBER}|${REMOTE}|`;
+  await cluster.run(`cibadmin -Q -o configuration | sed '${renaming}' | cibadmin -R -o configuration -p`);
+  await cluster.waitFor('the disk has moved', () => hosts.succeeds(REMOTE, 'mountpoint /srv/latter'));
+  await hosts.execute(REMOTE, 'ls /srv/latter/saved');
+  await stop(cluster, 'latter');
+  assert.deepEqual(await cluster.readFailures(), []);
+}
+
 /** With `on-fail=block`, a failed stop has no host fenced. */
 async function checkRefusals(cluster: RemoteCluster): Promise<void> {
   const { hosts } = cluster;
@@ -233,6 +251,7 @@ location ${REMOTE}-home ${REMOTE} inf: node1`);
     await check('its containers are ended, and no other unit', checkContainers);
     await check('a freeze during the stop is thawed', checkFreeze);
     await check('subvolumes, a bind mount and a second mount stop without a failure', checkSharedDisks);
+    await check('a renamed resource waits for the last write on the former host', checkRenaming);
     await check('the stop fails for a container that must get no signal', checkRefusals);
     assert.deepEqual(cluster.hosts.readFencedHosts(), []);
     await check('a namespace without a process has its host fenced', checkFencing);
