@@ -82,5 +82,8 @@ export const MINOR_DIFFERENCES: Readonly<Record<string, string>> = {
 
 /** From the release before. Each needs a line in the changelog. */
 export const RELEASE_DIFFERENCES: Readonly<Record<string, string>> = {
+  'The warnings of an undo':
+    'An undo is checked like any other change. The release before prints no warning.',
+  'The option that answers a question': 'The message names `--yes`. The release before names `--force`.',
   'The cause of a stop': 'A plan names the cause of a stop in the place of "node availability".',
 };

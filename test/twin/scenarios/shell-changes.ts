@@ -121,4 +121,16 @@ export const accepted: readonly AcceptedDifference[] = [
     fact: /^command 0 output$/,
     ours: /^This would happen:\n {2}\* address stops on node1 \(address is being deleted\)\nActions:\n {2}stop address on node1\nInterrupted:/m,
   },
+  {
+    row: 'The warnings of an undo',
+    step: /^shell-undoes-deletion\/2$/,
+    fact: /^command 0 errors$/,
+    ours: /^WARNING: database: it has no monitor, so its failure is not noticed\n?$/,
+  },
+  {
+    row: 'The option that answers a question',
+    step: /^shell-refuses-active-resource\/1$/,
+    fact: /^command 1 errors$/,
+    ours: /^ERROR: resource address is active on node node1; "crm --yes" renames it anyway/,
+  },
 ];
