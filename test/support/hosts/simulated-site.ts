@@ -2,6 +2,7 @@
 
 import type { ClusterStatus } from '../../../src/core/status/cluster-status.ts';
 import { readClusterStatus } from '../../../src/core/status/read-cluster-status.ts';
+import { formatXml } from '../../../src/core/xml/format.ts';
 import { COROSYNC_CONF } from '../../../src/planning/procedures/setup/operations.ts';
 import { readCib } from '../../../src/sim/steered-cluster.ts';
 import type { HostCommand, HostResult } from '../../../src/system/ssh/host-command.ts';
@@ -115,6 +116,11 @@ export class SimulatedSite extends FakeHosts<Host> {
   override askCluster(operation: ClusterOperation, host: Host): Answer {
     const { name } = host;
     switch (operation.kind) {
+      case 'read-last-cib': {
+        const node = this.cluster.node(name);
+        const cib = readCib(node) ?? node.disk.durable;
+        return cib === undefined ? '' : formatXml(cib);
+      }
       case 'read-start':
         if (operation.pid === 1) return `boot${this.cluster.node(name).boots}`;
         return this.shells.has(name) ? `run${this.runs}` : '';
