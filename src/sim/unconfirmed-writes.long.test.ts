@@ -148,7 +148,7 @@ test('an outdated node of two whose pacemakerd starts first does not displace co
   for (const node of world.nodes) assert.ok([...walk(readCib(node))].some(xml => idOf(xml) === 'kept'));
 });
 
-test('a change without quorum is provisional in the API and in the tools, and its loss is reported', async context => {
+test('a change without quorum is provisional in the tools and refused by the API, and its loss is reported', async context => {
   const { cluster, world, run, cutOff } = startCluster('abc', 'property stonith-enabled=false');
   const node = world.node(0);
   const { call, settle } = await startServer(context, cluster);
@@ -161,15 +161,14 @@ test('a change without quorum is provisional in the API and in the tools, and it
   await withCib('cibadmin', invocation, session => session.changeCib(addOptions('lost')));
   assert.match(errors, /^warning: This change is provisional: the partition has no quorum/);
   await settle();
-  assert.match((await call('POST nodes/b/standby')).body.provisional, /no quorum/);
+  const refused = await call('POST nodes/b/standby');
+  assert.equal(refused.status, 409);
+  assert.match(JSON.stringify(refused.body), /no quorum/);
   world.network.heal();
   run(20);
   await settle();
   const problem = (await call('GET status')).body.problems.find(({ kind }) => kind === 'dropped-changes');
-  assert.match(problem.details, /Dropped: lost, standby \(saved in cib\.replaced\.\d+\.xml\)/);
+  assert.match(problem.details, /Dropped: lost \(saved in cib\.replaced\.\d+\.xml\)/);
   assert.equal(problem.command, 'crm node attribute a delete dropped-changes');
-  assert.match(
-    JSON.stringify((await call('GET history')).body),
-    /dropped changes that were made on a: lost, standby/,
-  );
+  assert.match(JSON.stringify((await call('GET history')).body), /dropped changes that were made on a: lost/);
 });
