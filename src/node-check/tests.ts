@@ -1,4 +1,4 @@
-/** The tests of an inspection: the limits of units, the agents, and what the changed services need on this host. */
+/** The tests of an inspection: the limits of units, the agents, and the requirements of the changed services on this host. */
 
 import { join } from 'node:path';
 import { type Failure, failWith } from '../core/base/failure.ts';

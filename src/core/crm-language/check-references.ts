@@ -32,7 +32,7 @@ export function checkReferences(cib: XmlElement): readonly Finding[] {
   ];
 }
 
-/** Finds the rules that refer to themselves, except for those that already do so in `stored`. */
+/** Finds the cyclic rules of `cib`. A cyclic rule of `stored` is no finding. */
 export function checkRuleCycles(cib: XmlElement, stored?: XmlElement): readonly Finding[] {
   const storedIds = stored === undefined ? [] : listCyclicRuleIds(stored);
   return listCyclicRuleIds(cib)

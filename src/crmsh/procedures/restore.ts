@@ -54,7 +54,7 @@ interface Restore {
   readonly cib: XmlElement;
   readonly corosync: Section;
   readonly isPlan: boolean;
-  /** The hosts count as new, whichever stopped cluster they have. */
+  /** The option `--erase`: a host with a stopped cluster counts as a new host. */
   readonly erases: boolean;
   readonly timeoutMs: number;
 }

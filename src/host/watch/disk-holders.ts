@@ -87,7 +87,7 @@ export function listHolders(disk: Pick<Mount, 'number' | 'type'>): readonly Hold
     .flatMap(listThreads)
     .filter(({ namespace }) => !hostNamespaces.includes(namespace));
 
-  // The table of a process lacks the mounts outside its root folder, so any member of a namespace can be the one that shows the disk.
+  // The mount table of a process lacks the mounts outside its root folder. So a single member of a namespace may show the disk.
   const showsDisk = ({ pid, folder }: Thread): boolean =>
     selectMountsOf(disk, parseMountTable(readProcessFile(pid, `${folder}/mountinfo`) ?? '')).length > 0;
 

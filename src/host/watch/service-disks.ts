@@ -37,7 +37,7 @@ const queue = new BlockingQueue('', { threads: 4, maxWaiting: 1000 });
 /** Two exclusive opens of one device would refuse each other. */
 const opens = new SharedReads<boolean>();
 
-/** The kernel claims a device for as long as it has the file system, whichever namespace or file keeps that alive. */
+/** The kernel claims a device until its file system has no mount and no open file in any namespace. */
 async function isClaimed(device: string): Promise<boolean> {
   try {
     await (await open(device, constants.O_RDONLY | constants.O_EXCL)).close();

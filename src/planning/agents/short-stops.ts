@@ -76,7 +76,7 @@ export function judgeStop(stop: Stop, hosts: readonly HostLimits[]): readonly Fi
 export const judgeAdvisedStop = (stop: Stop, advisedMs: number): readonly Finding[] =>
   toFindings(stop, describeIgnoredAdvice(stop, advisedMs));
 
-/** A person who has typed a timeout may know that the program needs less than its limit. */
+/** A typed timeout is a finding of its own kind: the administrator may know that the program needs less than its limit. */
 function toFindings({ id, isTyped }: Stop, message: string | undefined): readonly Finding[] {
   if (message === undefined) return [];
   return [createFinding(isTyped ? 'short-stop' : 'short-untyped-stop', { object: id, message })];

@@ -43,7 +43,7 @@ interface Circumstances {
   /** The nodes that are fenced only because of the change. */
   readonly fencedNodes?: readonly string[];
   readonly outlook?: Outlook | undefined;
-  /** Only those that the change causes. */
+  /** The actions of the change itself, without those of the unchanged cluster. */
   readonly actions?: readonly PlannedAction[];
   readonly primaries?: readonly PrimaryChange[];
   /** The logical slots that may stay behind. */

@@ -37,7 +37,7 @@ export interface PrimaryChange {
 type Database = ReturnType<typeof listDatabases>[number];
 
 interface Outcome {
-  /** Only those that the change causes. */
+  /** The actions of the change itself, without those of the unchanged cluster. */
   readonly actions: readonly PlannedAction[];
   /** The status after the last action. */
   readonly settled: ClusterStatus;
