@@ -2,7 +2,7 @@
 
 import { sectionOf } from '../cib/sections.ts';
 import { classifyId } from '../model/command-ids.ts';
-import { classifyAgent } from '../model/known-agents.ts';
+import { isStorageAgent } from '../model/known-agents.ts';
 import { parseRole } from '../model/role.ts';
 import { getActiveNodes, hasPart } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -35,9 +35,7 @@ export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
 
 /** Two copies of a service without data do no lasting harm. Two mounts of a disk, or two primaries, do. */
 const isStorageOrPrimary = ({ agent, flags, bundle }: ResourceStatus): boolean =>
-  flags.promotable ||
-  (bundle?.promotedMax ?? 0) > 0 ||
-  (agent !== undefined && classifyAgent(agent) === 'storage');
+  flags.promotable || (bundle?.promotedMax ?? 0) > 0 || isStorageAgent(agent);
 
 function describeMove({ resourceById }: ClusterStatus, location: XmlElement, verb: 'ban' | 'prefer'): string {
   const id = attribute(location, 'rsc') ?? '';

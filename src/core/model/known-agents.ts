@@ -78,16 +78,19 @@ const toServiceName = ({ type }: Agent): string => type.replace(/\.service$/, ''
 export const isSameUnit = (left: Agent, right: Agent): boolean =>
   mayBeUnit(left) && mayBeUnit(right) && toServiceName(left) === toServiceName(right);
 
+export const isStorageAgent = (agent: Agent | undefined): boolean =>
+  agent !== undefined && classifyAgent(agent) === 'storage';
+
 /** Its start mounts a file system. */
 export const isFileSystem = (agent: Agent): boolean =>
-  classifyAgent(agent) === 'storage' && /^(?:Filesystem|ZFS|smb-share|.*\.mount)$/.test(agent.type);
+  isStorageAgent(agent) && /^(?:Filesystem|ZFS|smb-share|.*\.mount)$/.test(agent.type);
 
 /** Its start harms no repair by hand. */
 export const isSafeToRetry = (agent: Agent): boolean => (classifyAgent(agent) ?? 'storage') !== 'storage';
 
 /** The agent of a vendor or of the site can attach a disk, too. */
 export const mayBeStorage = (agent: Agent): boolean =>
-  classifyAgent(agent) === 'storage' ||
+  isStorageAgent(agent) ||
   (agent.standard === 'ocf' && lookUp(OCF_TYPES, agent.provider ?? '') === undefined);
 
 /** The server writes its pid file before it loads its data, so the stop finds it. */

@@ -10,7 +10,7 @@ import { findFamily, listPrimitives } from '../../core/healing/services.ts';
 import { listNotServing } from '../../core/health/serving.ts';
 import { indexResources, listTies } from '../../core/health/ties.ts';
 import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
-import { classifyAgent, mayBeStorage } from '../../core/model/known-agents.ts';
+import { classifyAgent, isStorageAgent, mayBeStorage } from '../../core/model/known-agents.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
@@ -50,7 +50,7 @@ export interface Rollout {
 
 function isStorage(status: ClusterStatus, part: ResourceStatus): boolean {
   if (part.agent === undefined) return false;
-  if (classifyAgent(part.agent) === 'storage') return true;
+  if (isStorageAgent(part.agent)) return true;
   // The agent of a vendor is either the application itself, or a disk on which one depends.
   if (!mayBeStorage(part.agent)) return false;
   return listTies(status).some(({ required, dependent }) => {

@@ -4,8 +4,8 @@ import { type Flaw, listServices } from '../../core/health/settings.ts';
 import { indexResources, listTies, reverseTie, traceDependents } from '../../core/health/ties.ts';
 import {
   blocksDonor,
-  classifyAgent,
   isSafeToRetry,
+  isStorageAgent,
   mayBeUnit,
   overwritesReplicas,
 } from '../../core/model/known-agents.ts';
@@ -13,8 +13,7 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { findSettingOwner, hasOwnSetting } from '../../core/status/healing-settings.ts';
 
-const isStorage = ({ agent }: ResourceStatus): boolean =>
-  agent !== undefined && classifyAgent(agent) === 'storage';
+const isStorage = ({ agent }: ResourceStatus): boolean => isStorageAgent(agent);
 
 const listGroupMembers = ({ parent }: ResourceStatus): readonly ResourceStatus[] =>
   parent?.kind === 'group' ? parent.children : [];

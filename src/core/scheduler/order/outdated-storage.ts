@@ -1,4 +1,4 @@
-import { classifyAgent } from '../../model/known-agents.ts';
+import { isStorageAgent } from '../../model/known-agents.ts';
 import type { Action } from '../model/action.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ORDER } from '../model/flags.ts';
@@ -6,11 +6,6 @@ import { Relation, relate } from '../model/relation.ts';
 import { belongsInGraph, hasLoop } from './inputs.ts';
 
 const ORIGIN = 'outdated-storage-first';
-
-function isOfStorage({ resource }: Action): boolean {
-  const agent = resource?.status.agent;
-  return agent !== undefined && classifyAgent(agent) === 'storage';
-}
 
 /** The CIB no longer says which disk such a resource has. */
 function isOutdated({ resource }: Action): boolean {
@@ -23,7 +18,8 @@ function isOutdated({ resource }: Action): boolean {
  * The order gives way where it would keep unrelated services down: if the stop cannot run, or itself waits for the start.
  */
 export function orderOutdatedStorage({ actions }: Cluster): void {
-  const isPlanned = (action: Action) => isOfStorage(action) && belongsInGraph(action);
+  const isPlanned = (action: Action) =>
+    isStorageAgent(action.resource?.status.agent) && belongsInGraph(action);
   const stops = actions.filter(action => action.task === 'stop' && isOutdated(action) && isPlanned(action));
   if (stops.length === 0) return;
 
