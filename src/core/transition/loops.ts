@@ -12,16 +12,23 @@ function canFollow(input: GraphAction | undefined, { node }: GraphAction): boole
   return input.resource?.type === 'remote' && input.resource.id !== node?.name;
 }
 
+export const indexByAction = (synapses: readonly Synapse[]): Map<number, Synapse> =>
+  new Map(synapses.flatMap(synapse => synapse.actions.map(({ id }) => [id, synapse] as const)));
+
+/** The id of the action, and those of all actions that it waits for, also through others. */
+export function listAwaited(byId: ReadonlyMap<number, Synapse>, id: number): ReadonlySet<number> {
+  const awaited = new Set([id]);
+  // The loop also visits the ids that it adds.
+  for (const later of awaited) for (const input of byId.get(later)?.inputs ?? []) awaited.add(input.id);
+  return awaited;
+}
+
 export function breakLoops(synapses: readonly Synapse[]): readonly Synapse[] {
   if (!synapses.some(({ actions, inputs }) => inputs.length > 0 && actions.some(isStop))) return synapses;
-  const byId = new Map(synapses.flatMap(synapse => synapse.actions.map(({ id }) => [id, synapse] as const)));
+  const byId = indexByAction(synapses);
   const awaitedById = new Map<number, ReadonlySet<number>>();
   const findAwaited = (id: number): ReadonlySet<number> => {
-    const known = awaitedById.get(id);
-    if (known !== undefined) return known;
-    const awaited = new Set([id]);
-    // The loop also visits the ids that it adds.
-    for (const later of awaited) for (const input of byId.get(later)?.inputs ?? []) awaited.add(input.id);
+    const awaited = awaitedById.get(id) ?? listAwaited(byId, id);
     awaitedById.set(id, awaited);
     return awaited;
   };

@@ -74,7 +74,6 @@ const RULES: Readonly<Record<OrderRule, string>> = {
   'migration-steps': 'steps of a live migration',
   'reload-instead': 'a restart replaces the reload',
   'history-cleared-between': 'the history is deleted between a stop and the next start',
-  'outdated-storage-first': 'deleted or changed storage stops first, because it may have had the same disk',
   'unfencing-first': 'a node is unfenced before it runs resources that require it',
   'fencing-first': 'a node is fenced before its resources start elsewhere',
   'fencing-is-stop': 'fencing a node stops its resources',

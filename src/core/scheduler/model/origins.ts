@@ -76,7 +76,6 @@ type OrderRule =
   | 'migration-steps'
   | 'reload-instead'
   | 'history-cleared-between'
-  | 'outdated-storage-first'
   | 'unfencing-first'
   | 'fencing-first'
   | 'fencing-is-stop'

@@ -13,7 +13,6 @@ import type { Resource } from '../model/resource.ts';
 import { getHighestRole } from '../model/tree.ts';
 import { belongsInGraph, hasLoop, isInputInGraph } from './inputs.ts';
 import { orderProbes } from './order-probes.ts';
-import { orderOutdatedStorage } from './outdated-storage.ts';
 import {
   updateActionForOrderings,
   updateAfterBlockedDependents,
@@ -40,7 +39,6 @@ export function applyOrderings(cluster: Cluster): void {
   // The search for loops needs the final flags: only actions that are in the graph can wait for each other.
   disableInvalidInputs(cluster);
   if (cluster.status.options.placementStrategy !== 'default') disableLoopsOfStarts(cluster);
-  orderOutdatedStorage(cluster);
 }
 
 /** A copy, because the callers may create more actions. */

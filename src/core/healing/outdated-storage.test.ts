@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../base/time.ts';
 import { parseXml } from '../xml/parse.ts';
-import { schedule } from './schedule.ts';
+import { describeTransition } from './compute-transition.ts';
+import { heal } from './heal.ts';
 
 const JOINED = 'in_ccm="true" crmd="online" join="member" expected="member" incarnation="0/1"';
 const agent = type => `class="ocf" provider="heartbeat" type="${type}"`;
@@ -18,7 +19,7 @@ function waitsForStop(resources, { oldType = 'Filesystem', constraints = '' } = 
       <lrm_rsc_op id="old_last_0" operation="start" operation_key="old_start_0" call-id="2" rc-code="0" op-status="0" interval="0"
         transition-key="1:1:0:x" transition-magic="0:0;1:1:0:x" op-digest="${'0'.repeat(32)}"/>
     </lrm_resource></lrm_resources></lrm></node_state><node_state id="b" uname="b" ${JOINED}/></status></cib>`);
-  const { synapses } = schedule({ cib: root, now: instant(1_700_000_000_000) }).graph;
+  const { synapses } = describeTransition(heal({ cib: root, now: instant(1_700_000_000_000) })).graph;
   const find = key => synapses.find(({ actions }) => actions.some(action => key.test(action.operationKey)));
   assert.ok(find(/^old_stop/));
   return find(/^new(:\d)?_start/).inputs.some(({ attributes }) => attributes.operation_key === 'old_stop_0');
