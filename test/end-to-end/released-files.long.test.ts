@@ -191,6 +191,8 @@ for (const [version, server, isMain] of [
         foreignObjects: [],
         main: isMain ? [server] : [],
         objects: [],
+        disks: [],
+        writableMounts: [],
       });
     }),
   );

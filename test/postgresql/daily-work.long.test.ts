@@ -135,7 +135,7 @@ test('a former primary names the slot that holds back VACUUM', REQUIRES_POSTGRES
   // From version 16 on, the slot would become invalid if the new primary pruned the catalog before the first feedback.
   a.sql("BEGIN; PREPARE TRANSACTION 'against pruning'");
   await a.perform('demote');
-  assert.equal(readSlots(), undefined, 'a restart can promote it again');
+  assert.equal(readSlots(), 'held: feed', 'the admission judges the promotion of another node by this list');
   await site.promote(b);
   await site.monitorUntil(() => b.sql(HAS_FEEDBACK) === 't');
   b.sql("ROLLBACK PREPARED 'against pruning'");
