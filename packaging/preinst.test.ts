@@ -1,13 +1,12 @@
 /** Runs the script with stand-ins for the programs of the host. `test/lab/upgrade.test.ts` runs it beside the real releases. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createServer, type Socket } from 'node:net';
-import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
-import { encodeMessage } from '../src/core/messages/json.ts';
-import { element } from '../src/core/xml/element.ts';
+import { PROTOCOL } from '../src/core/cluster/protocol.ts';
+import { type AttributeValues, element } from '../src/core/xml/element.ts';
+import { formatXml } from '../src/core/xml/format.ts';
+import { PREVIOUS } from '../test/lab/releases.ts';
 import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const SCRIPT = readFileSync(new URL('deb/preinst', import.meta.url), 'utf8');
@@ -15,29 +14,20 @@ const SCRIPT = readFileSync(new URL('deb/preinst', import.meta.url), 'utf8');
 interface Host {
   readonly installed?: string;
   readonly state?: string;
-  /** The refusal of a request for a log, by the node. Absent: pacemakerd has no socket. */
-  readonly refusals?: Readonly<Record<string, string>>;
-}
-
-function serveClient(socket: Socket, refusals: Readonly<Record<string, string>>): void {
-  const nodes = Object.keys(refusals).map(uname => element('node', { id: uname, uname }));
-  createInterface({ input: socket }).on('line', line => {
-    const { request, body } = JSON.parse(line);
-    if (body === undefined) return;
-    const reply =
-      body.kind === 'cib'
-        ? { ok: true, output: element('nodes', {}, nodes) }
-        : { ok: false, refusal: refusals[body.node] };
-    socket.write(`${encodeMessage({ request, reply })}\n`);
-  });
+  /** The `node_state` of each node. Absent: pacemakerd does not answer. */
+  readonly nodes?: Readonly<Record<string, AttributeValues>>;
 }
 
 /** Returns the refusal, or undefined if the installation continues. */
-async function runScript(context: TestContext, host: Host): Promise<string | undefined> {
-  const { installed = 'pacemaker-ts 0.8.0', state = 'active', refusals } = host;
+function runScript(context: TestContext, host: Host): string | undefined {
+  const { installed = 'pacemaker-ts 0.9.0', state = 'active', nodes } = host;
   const folder = createTestFolder(context);
+  const states = Object.entries(nodes ?? {}).map(([uname, fields]) =>
+    element('node_state', { id: uname, uname, ...fields }),
+  );
   const programs = {
     pacemakerd: `echo 'Pacemaker 2.1.5 (Build: ${installed}):'`,
+    cibadmin: nodes === undefined ? 'exit 102' : `echo '${formatXml(element('status', {}, states))}'`,
     systemctl: `echo ${state}`,
     timeout: 'shift; exec "$@"',
     sleep: '',
@@ -45,42 +35,46 @@ async function runScript(context: TestContext, host: Host): Promise<string | und
   for (const [name, text] of Object.entries(programs))
     writeFileSync(`${folder}/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
 
-  if (refusals !== undefined) {
-    const server = createServer(socket => serveClient(socket, refusals));
-    context.after(() => server.close());
-    await once(server.listen(`${folder}/pacemakerd.socket`), 'listening');
-  }
-
-  const script = SCRIPT.replace(/\/run\/systemd\/system|\/usr\/sbin|\/run\/crm/g, folder)
-    .replace('/usr/lib/pacemaker-ts/node_modules/node/bin/node', process.execPath)
-    .replace('-le 10', '-le 2');
+  const script = SCRIPT.replace(/\/run\/systemd\/system|\/usr\/sbin/g, folder).replace('-le 30', '-le 2');
   const env = { PATH: `${folder}:/usr/bin:/bin` };
-  return new Promise(resolve =>
-    execFile('sh', ['-c', script], { env }, (error, _, stderr) => resolve(error ? stderr : undefined)),
-  );
+  const { status, stderr } = spawnSync('sh', ['-c', script], { env, encoding: 'utf8' });
+  return status === 0 ? undefined : stderr;
 }
 
-const CURRENT = 'no-such-object';
+const ONLINE = { in_ccm: true, crmd: 'online', join: 'member', expected: 'member' };
+const OF_PREVIOUS = { ...ONLINE, incarnation: 'boot/1f/6' };
+const OF_OLDER = { ...ONLINE, incarnation: 'boot/1f' };
+const RESTARTING = { crmd: 'offline', join: 'down' };
+
+test('the script names the release before, and the oldest protocol of this release', () => {
+  assert.ok(SCRIPT.includes(`\nprevious=${PREVIOUS.version}\nprevious_protocol=${PROTOCOL.oldest}\n`));
+});
 
 for (const [situation, host] of [
   ['an old release is stopped', { installed: 'pacemaker-ts 0.1.0', state: 'inactive' }],
   ['Pacemaker runs', { installed: 'a3f44794f94' }],
-  ['this release runs', { installed: 'pacemaker-ts 0.9.0' }],
-  ['each online node has the release before', { refusals: { a: CURRENT, b: 'not-connected', c: CURRENT } }],
+  ['0.10.0 runs', { installed: 'pacemaker-ts 0.10.0' }],
+  ['each node has the release before', { nodes: { a: OF_PREVIOUS, b: OF_PREVIOUS } }],
+  ['a node has protocol 10', { nodes: { a: OF_PREVIOUS, b: { ...ONLINE, incarnation: 'boot/1f/10' } } }],
+  ['a remote node is online', { nodes: { a: OF_PREVIOUS, b: { remote_node: true, in_ccm: true } } }],
+  ['0.8.0 is stopped', { nodes: { a: OF_PREVIOUS, b: { ...OF_OLDER, ...RESTARTING, expected: 'down' } } }],
+  ['0.8.0 is lost', { nodes: { a: OF_PREVIOUS, b: { ...OF_OLDER, ...RESTARTING, in_ccm: false } } }],
 ] as const)
-  test(`the installation continues if ${situation}`, async context => {
-    assert.equal(await runScript(context, host), undefined);
+  test(`the installation continues if ${situation}`, context => {
+    assert.equal(runScript(context, host), undefined);
   });
 
 for (const [situation, host, reason] of [
-  ['this host has 0.7.0', { installed: 'pacemaker-ts 0.7.0' }, /This host runs pacemaker-ts 0.7.0/],
-  ['a third node has 0.7.0', { refusals: { a: CURRENT, b: CURRENT, c: 'unsupported' } }, /runs on: c\./],
-  ['an older pacemakerd was not replaced', { refusals: { a: 'invalid' } }, /runs on: a\./],
-  ['a node does not answer', { refusals: { a: CURRENT, b: 'timeout' } }, /are unknown/],
+  ['this host has 0.8.0', { installed: 'pacemaker-ts 0.8.0' }, /This host runs pacemaker-ts 0.8.0/],
+  ['two nodes have 0.8.0', { nodes: { a: OF_PREVIOUS, b: OF_OLDER, c: OF_OLDER } }, /runs on: b c\./],
+  ['0.8.0 restarts', { nodes: { a: OF_PREVIOUS, b: { ...OF_OLDER, ...RESTARTING } } }, /runs on: b\./],
+  ['an older pacemakerd was not replaced', { nodes: { a: OF_OLDER } }, /runs on: a\./],
+  ['a node has not joined', { nodes: { a: OF_PREVIOUS, b: { ...OF_PREVIOUS, join: 'pending' } } }, /unknown/],
+  ['the cluster has no DC yet', { nodes: {} }, /are unknown/],
   ['pacemakerd does not answer', {}, /are unknown/],
 ] as const)
-  test(`the installation is refused if ${situation}`, async context => {
-    const refusal = (await runScript(context, host)) ?? '';
+  test(`the installation is refused if ${situation}`, context => {
+    const refusal = runScript(context, host) ?? '';
     assert.match(refusal, reason);
-    assert.match(refusal, /Nothing was changed.*Install 0.8.0 on all nodes first/s);
+    assert.match(refusal, /Nothing was changed.*Install 0.9.0 on all nodes first/s);
   });

@@ -34,14 +34,3 @@ test('after a damaged reply, a sent write may have arrived, and a later one has 
   assert.equal(await outcome, 'unanswered');
   assert.equal(await write('web'), 'unread');
 });
-
-for (const [message, isApplied] of [
-  ['The change was applied but cannot be saved: it is lost if all nodes stop (n2: disk full)', true],
-  ['The configuration cannot be changed because it cannot be saved (n2: disk full)', undefined],
-])
-  test(`"${message}" from 0.8.0 has isApplied=${isApplied}`, async () => {
-    const { stream, write } = connect();
-    const outcome = write('db');
-    stream.line(`{"request":1,"reply":{"ok":false,"refusal":"failed","message":"${message}"}}`);
-    assert.equal((await outcome).isApplied, isApplied);
-  });

@@ -67,7 +67,7 @@ const withLines = (row, lines) => ({ ...row, lines: { ...row.lines, ...lines } }
 function showPreviousRelease(_, reply) {
   if (reply.output?.name !== 'cib') return reply;
 
-  const input = element('node_state', { id: 3, incarnation: 'boot/1f' });
+  const input = element('node_state', { id: 3, incarnation: 'boot/1f/6' });
   const { cib = reply.output } = performCall(
     reply.output,
     { operation: 'modify', section: 'status', input },
@@ -242,9 +242,9 @@ const OF_STATUS = {
   },
   'misread-change': {
     present: define('web'),
-    ...adding('role haclient-limit read xpath:/cib'),
+    ...adding('primitive cache ocf:pacemaker:Redis'),
     rewrite: showPreviousRelease,
-    sentence: /the release on c would ignore this role/,
+    sentence: /the release on c lacks the agent ocf:pacemaker:Redis/,
   },
   // The drill, the roll and the shell's drain need ssh. `src/planning/procedures/move-findings.test.ts` has them.
   'left-slot': {

@@ -12,9 +12,9 @@ export interface Release {
 }
 
 /** The release before. Each live test of an upgrade begins with it. */
-export const PREVIOUS: Release = { version: '0.8.0', commit: 'efd8cef2' };
+export const PREVIOUS: Release = { version: '0.9.0', commit: '5ab6c977' };
 /** The package refuses a running cluster with this one. */
-export const TOO_OLD: Release = { version: '0.7.0', commit: '653a6678' };
+export const TOO_OLD: Release = { version: '0.8.0', commit: 'efd8cef2' };
 
 /** Returns the folder of the release, with its bundles. It has its own libraries and its own Node.js, as it was released. */
 export function buildRelease({ commit }: Release): string {

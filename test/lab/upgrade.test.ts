@@ -1,6 +1,7 @@
 /** Upgrades from the package of the release before, which is built from git, to the package of this tree. */
 
 import assert from 'node:assert/strict';
+import { NEW_AGENTS } from '../../src/core/previous-release/misread-changes.ts';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
@@ -11,7 +12,7 @@ import { settle, upgradeHost } from './upgrade-host.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 const CHECK_URL = 'http://localhost:8080/';
-const ADD_LIMIT = 'crm configure role haclient-limit read xpath:/cib';
+const ADD_NEW_AGENT = `crm configure rsc_template newcomer ocf:pacemaker:${NEW_AGENTS[0]}`;
 
 const waitUntilServing = (hosts: Hosts): Promise<void> =>
   waitUntil('the URL check serves', () =>
@@ -74,8 +75,8 @@ for (const count of [3, 2]) {
       await hosts.execute('node1', 'crm resource log db');
       await hosts.execute('node2', 'crm resource log web');
       assert.match(
-        await hosts.execute('node1', `! ${ADD_LIMIT} 2>&1`),
-        /the release on node2.* would ignore/,
+        await hosts.execute('node1', `! ${ADD_NEW_AGENT} 2>&1`),
+        /the release on node2.* lacks the agent/,
       );
       for (const host of hosts.names) await hosts.execute(host, `crm_attribute -n written-on-${host} -v 1`);
       await hosts.control('kill', 'node2');
@@ -101,7 +102,7 @@ for (const count of [3, 2]) {
         /agents left over/,
       );
 
-      await hosts.execute('node1', ADD_LIMIT);
+      await hosts.execute('node1', ADD_NEW_AGENT);
 
       const { requests, failures } = await stopClient();
       context.diagnostic(`${requests} requests, ${failures} failed`);

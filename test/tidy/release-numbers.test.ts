@@ -1,10 +1,14 @@
 /** Code for an old program needs a place and an expiry: see "The protocol between nodes" in docs/internals/formats.md. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { test } from 'node:test';
+import { NEW_AGENTS } from '../../src/core/previous-release/misread-changes.ts';
+import { PREVIOUS } from '../lab/releases.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
+const AGENT_FOLDER = 'agents/ocf/pacemaker';
 
 /** Neither a part of an IP address, nor the version `0.0.0` of an empty CIB. */
 const RELEASE_NUMBER = /(?<![\d.])0\.[1-9]\d*\.\d+(?!\.?\d)/;
@@ -60,4 +64,19 @@ test('no daemon imports the folder for the release before', () => {
     .filter(path => path.startsWith('src/core/daemons/'))
     .filter(path => readFileSync(join(ROOT, path), 'utf8').includes('/previous-release/'));
   assert.deepEqual(importers, []);
+});
+
+const releasedAgents = spawnSync('git', ['ls-tree', '--name-only', `${PREVIOUS.commit}:${AGENT_FOLDER}`], {
+  cwd: ROOT,
+  encoding: 'utf8',
+});
+
+test('NEW_AGENTS has each agent that the release before lacks, and no other that exists', {
+  skip: releasedAgents.status !== 0 && 'this copy of the project lacks the commit of the release before',
+}, () => {
+  const agents = readdirSync(join(ROOT, AGENT_FOLDER));
+  assert.deepEqual(
+    agents.filter(agent => NEW_AGENTS.includes(agent)),
+    agents.filter(agent => !releasedAgents.stdout.split('\n').includes(agent)),
+  );
 });

@@ -15,6 +15,11 @@ const NO_INCARNATION = 'none';
 export const formatIncarnation = (boot: string, process: number): string =>
   `${boot}/${process.toString(16)}/${PROTOCOL_VERSION}`;
 
+export function parseProtocol(incarnation: string): number | undefined {
+  const [, , protocol] = incarnation.split('/');
+  return protocol === undefined ? undefined : Number(protocol);
+}
+
 export const getBoot = (incarnation: string): string | undefined => incarnation.split('/')[0];
 
 export const isSameBoot = (left: string, right: string): boolean => getBoot(left) === getBoot(right);

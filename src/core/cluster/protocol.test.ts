@@ -4,8 +4,8 @@ import { FakeCorosync } from '../../../test/support/machines/fake-corosync.ts';
 import type { Protocol } from './process-frames.ts';
 import { PROTOCOL } from './protocol.ts';
 
-const PREVIOUS: Protocol = { version: 5, oldest: 3 };
-const TOO_OLD: Protocol = { version: 4, oldest: 3 };
+const PREVIOUS: Protocol = { version: 6, oldest: 5 };
+const TOO_OLD: Protocol = { version: 5, oldest: 3 };
 
 /** Starts the hosts a, b and c one after the other. */
 function startHosts(...protocols: readonly Protocol[]): FakeCorosync {
@@ -24,7 +24,7 @@ test('nodes of this release and of the release before are in one membership', ()
   assert.deepEqual(listPeers(startHosts(PREVIOUS, PROTOCOL, PREVIOUS)), ['abc', 'abc', 'abc']);
 });
 
-test('a node of protocol 4 is never a peer of this release, and the log has the way out', () => {
+test('a node of protocol 5 is never a peer of this release, and the log has the way out', () => {
   const cluster = startHosts(PROTOCOL, PROTOCOL, TOO_OLD);
   const [a, , c] = cluster.hosts;
   assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
@@ -36,7 +36,7 @@ test('a node of protocol 4 is never a peer of this release, and the log has the 
   );
 });
 
-test('a node of this release waits until a running cluster has no node of protocol 4', () => {
+test('a node of this release waits until a running cluster has no node of protocol 5', () => {
   const cluster = startHosts(PREVIOUS, TOO_OLD, PROTOCOL);
   assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
   cluster.stop(cluster.hosts[1]);

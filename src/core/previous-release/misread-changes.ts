@@ -1,7 +1,11 @@
-/** The changes of the configuration that a node of 0.8.0 would get wrong, and the nodes that have that release. */
-import { findLimit, LIMIT_ROLE } from '../cib/access/permissions.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../xml/element.ts';
-import { listIgnoredSettings } from './postgresql-settings.ts';
+/** The changes of the configuration that a node of 0.9.0 would get wrong, and the nodes that have that release. */
+import { parseProtocol } from '../cib/incarnations.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { PROTOCOL_VERSION } from '../model/version.ts';
+import { attribute, child, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
+
+/** The agents of the provider `pacemaker` that 0.9.0 lacks. A node that cannot stop a resource without its agent is fenced. */
+export const NEW_AGENTS: readonly string[] = ['Redis'];
 
 export interface MisreadChange {
   readonly object: string;
@@ -9,20 +13,43 @@ export interface MisreadChange {
   readonly mistake: string;
 }
 
-/** Only an addition counts: a removal takes the cause of the mistake away. */
-export function listMisreadChanges(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
-  const addsLimit = findLimit(before) === undefined && findLimit(after) !== undefined;
-  const mistake = 'would ignore this role, so each member of haclient would keep all rights there';
-  return [...(addsLimit ? [{ object: LIMIT_ROLE, mistake }] : []), ...listIgnoredSettings(before, after)];
+function findNewAgent(definition: XmlElement): string | undefined {
+  const isOwn = attribute(definition, 'class') === 'ocf' && attribute(definition, 'provider') === 'pacemaker';
+  return isOwn ? NEW_AGENTS.find(type => type === attribute(definition, 'type')) : undefined;
 }
 
-/** `BOOT/PROCESS`, without the protocol. A node of Pacemaker has no incarnation. */
-const PREVIOUS_INCARNATION = /^[^/]+\/[\da-f]+$/;
+/** Returns the new agent of each primitive and template that has one, by the id. */
+function mapNewAgents(cib: XmlElement): ReadonlyMap<string, string> {
+  const resources = sectionOf(cib, 'resources');
+  const agents = new Map<string, string>();
+  if (resources === undefined) return agents;
 
-/** The cluster nodes that are online with 0.8.0. A remote node has no `crmd`. */
+  for (const resource of walk(resources)) {
+    const reference = attribute(resource, 'template');
+    const template = reference === undefined ? undefined : child(resources, 'template', reference);
+    const agent = findNewAgent(template ?? resource);
+    if (agent !== undefined) agents.set(idOf(resource) ?? '', agent);
+  }
+  return agents;
+}
+
+/** Only an addition counts: a removal takes the cause of the mistake away. */
+export function listMisreadChanges(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
+  const formerAgents = mapNewAgents(before);
+  return [...mapNewAgents(after)]
+    .filter(([id, agent]) => formerAgents.get(id) !== agent)
+    .map(([id, agent]) => ({ object: id, mistake: `lacks the agent ocf:pacemaker:${agent}` }));
+}
+
+/** A node of Pacemaker has no incarnation. */
+function hasPreviousRelease(nodeState: XmlElement): boolean {
+  const protocol = parseProtocol(attribute(nodeState, 'incarnation') ?? '');
+  return protocol !== undefined && protocol < PROTOCOL_VERSION;
+}
+
+/** The cluster nodes that are online with 0.9.0. A remote node has no `crmd`. */
 export function listPreviousNodes(cib: XmlElement): readonly string[] {
   return childrenNamed(child(cib, 'status') ?? cib, 'node_state')
-    .filter(state => attribute(state, 'crmd') === 'online')
-    .filter(state => PREVIOUS_INCARNATION.test(attribute(state, 'incarnation') ?? ''))
+    .filter(state => attribute(state, 'crmd') === 'online' && hasPreviousRelease(state))
     .flatMap(state => attribute(state, 'uname') ?? []);
 }

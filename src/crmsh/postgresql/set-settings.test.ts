@@ -5,7 +5,6 @@ import { DatabaseHosts, NOW } from '../../../test/support/hosts/database-hosts.t
 import { listRestartRequests } from '../../core/cib/restart-request.ts';
 import { listDatabases } from '../../core/health/postgresql.ts';
 import { readClusterSettings, type SettingsReport } from '../../core/postgresql/cluster-settings.ts';
-import { listMisreadChanges } from '../../core/previous-release/misread-changes.ts';
 import { collectEffects, settle } from '../../core/rehearsal/settle.ts';
 import { identifySettings } from '../../postgresql/cluster-file.ts';
 import { setSettings } from './set-settings.ts';
@@ -102,11 +101,3 @@ for (const [words, expected] of [
     assert.match((await set(hosts, words, {})).errors, expected);
     assert.equal(hosts.cib, cib);
   });
-
-test('the release before would miss a new setting, but its removal is allowed', async () => {
-  const hosts = new DatabaseHosts();
-  const before = hosts.cib;
-  await set(hosts, 'postgresql work_mem=16MB', { a: IN_EFFECT, b: IN_EFFECT, c: IN_EFFECT });
-  assert.equal(listMisreadChanges(before, hosts.cib)[0]?.object, 'postgresql-server');
-  assert.deepEqual(listMisreadChanges(hosts.cib, before), []);
-});

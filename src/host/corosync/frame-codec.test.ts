@@ -22,7 +22,7 @@ test('a frame is the same after its pieces are put together, with and without co
   assert.ok(countBytes(encodeFrame(LONG)) < LONG.payload.length / 20);
 });
 
-test('a greeting is never compressed, and has the bit that the release before requires', () => {
+test('a greeting is never compressed, and has the bit that a refused release requires', () => {
   const [piece] = encodeFrame({
     ...{
       kind: 'greeting',

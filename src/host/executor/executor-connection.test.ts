@@ -101,8 +101,3 @@ for (const [title, request, problem] of [
     assert.equal(answer.kind, 'refused');
     assert.match(answer.problem, problem);
   });
-
-test('a pacemakerd of the release before gets its listing, with the flag that it reads', async () => {
-  const answer = await sendToExecutor('{"version":1,"kind":"list","readsChecks":true}');
-  assert.partialDeepStrictEqual(JSON.parse(answer), { kind: 'listed', runsTasks: true });
-});

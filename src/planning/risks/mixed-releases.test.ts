@@ -7,8 +7,9 @@ import { performCall } from '../../core/cib/perform-call.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type PlanOptions } from '../plan.ts';
 
-const LIMIT = 'role haclient-limit read xpath:/cib\n';
-const PREVIOUS = { incarnation: 'boot/1f' };
+const CACHE = 'primitive cache ocf:pacemaker:Redis\n';
+const TEMPLATE = 'rsc_template server ocf:pacemaker:Redis\n';
+const PREVIOUS = { incarnation: 'boot/1f/6' };
 
 function withNodeState(attributes: Readonly<Record<string, string>>): XmlElement {
   const input = element('node_state', { id: 1, ...attributes });
@@ -23,26 +24,39 @@ const listRefusals = (cib: XmlElement, changed: XmlElement, options: PlanOptions
     isRefused && message.includes('release') ? message : [],
   );
 
-test('the limit for haclient is refused while a node of the release before is online', () => {
+test('a resource with a new agent is refused while a node of the release before is online', () => {
   const mixed = withNodeState(PREVIOUS);
   assert.match(
-    listRefusals(mixed, load(mixed, LIMIT)).join(),
-    /^haclient-limit: the release on a would ignore this role.*first install this release there$/,
+    listRefusals(mixed, load(mixed, CACHE)).join(),
+    /^cache: the release on a lacks the agent ocf:pacemaker:Redis; first install this release there$/,
   );
 });
+
+for (const [title, present, added] of [
+  ['in the place of the stock agent', 'primitive cache ocf:heartbeat:redis', CACHE],
+  ['in a clone', '', `${CACHE}clone caches cache`],
+  ['by a template', TEMPLATE, `${TEMPLATE}primitive cache @server`],
+] as const)
+  test(`a new agent is refused ${title}`, () => {
+    const cib = load(withNodeState(PREVIOUS), present);
+    assert.match(
+      listRefusals(cib, load(cib, added)).join(),
+      /^cache: the release on a lacks the agent[^,]*$/,
+    );
+  });
 
 for (const [title, state] of [
   ['has this release', { incarnation: formatIncarnation('boot', 31) }],
   ['is offline', { ...PREVIOUS, crmd: 'offline' }],
 ] as const)
-  test(`the limit is accepted if that node ${title}`, () => {
+  test(`a new agent is accepted if that node ${title}`, () => {
     const cib = withNodeState(state);
-    assert.deepEqual(listRefusals(cib, load(cib, LIMIT)), []);
+    assert.deepEqual(listRefusals(cib, load(cib, CACHE)), []);
   });
 
 test('a removal and another change are accepted beside the release before', () => {
   const mixed = withNodeState(PREVIOUS);
-  const limited = load(mixed, LIMIT);
-  assert.deepEqual(listRefusals(limited, mixed), []);
-  assert.deepEqual(listRefusals(limited, load(limited, `${LIMIT}${define('web')}`)), []);
+  const cached = load(mixed, CACHE);
+  assert.deepEqual(listRefusals(cached, mixed), []);
+  assert.deepEqual(listRefusals(cached, load(cached, `${CACHE}${define('web')}`)), []);
 });

@@ -2,7 +2,7 @@
  * Keeps the table of transient node attributes identical on all nodes, and writes it to the CIB's `status`. Invariants:
  *
  * 1. A value changes only when a message or a membership arrives in the cluster's total order. Increments (`value++`) are evaluated
- *    then, too, so that no count is lost. The exception is an amount with a sign, or INFINITY, while the codec omits it (`requests.ts`).
+ *    then, too, so that no count is lost.
  * 2. Peers that were separated merge their tables (`merge.ts`) before any of them writes to the CIB.
  * 3. A node that leaves the membership loses its values; a node without a running `pacemakerd` keeps them. Each node
  *    saves the table, so that it also survives a restart of `pacemakerd` on all nodes at once. The values of a

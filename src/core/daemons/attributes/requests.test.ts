@@ -192,11 +192,6 @@ test('two decrements that are sent before either arrives both count', () => {
   for (const client of [1, 2])
     bench.feed({ kind: 'client-request', client, request: 2, identity: { user: 'root', groups: [] }, body });
   const updates = bench.take('multicast').map(({ message }) => message.body);
-  assert.deepEqual(
-    updates.map(({ value }) => value),
-    ['3', '3'],
-  );
-
   for (const update of updates) bench.receive(update);
   assert.equal(bench.read('x', 'a'), '1');
 });

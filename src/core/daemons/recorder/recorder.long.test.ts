@@ -5,13 +5,7 @@ import { Checker } from '../../../sim/world/checker.ts';
 import { listAbsences } from '../../events/absences.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { describeEvent } from '../../events/sentences.ts';
-import {
-  decodePeerMessage,
-  encodePeerMessage,
-  formatPeerMessage,
-  parsePeerMessage,
-} from '../../messages/peer-codec.ts';
-import { element } from '../../xml/element.ts';
+import { formatPeerMessage, parsePeerMessage } from '../../messages/peer-codec.ts';
 
 /** Runs the cluster, and returns the events that node2 has got since the function began. */
 function record(cluster: RecordedCluster, cause: () => void, durationMs = 60_000) {
@@ -139,11 +133,4 @@ test('the start of 100 resources shares its messages, and its probes no event', 
   assert.ok(own.length < 35, `${own.length} messages`);
   for (const message of own)
     assert.deepEqual(parsePeerMessage(formatPeerMessage(message)), { ok: true, message });
-});
-
-test('a message is also read in the form of the release before, behind an acknowledgement', () => {
-  const message = { to: 'recorder', body: { kind: 'summary', parts: [[0, 1]] } } as const;
-  const { children } = encodePeerMessage(message);
-  const wrapped = element('message', { to: 'controller' }, [element('crmd'), ...children]);
-  assert.deepEqual(decodePeerMessage(wrapped), { ok: true, message });
 });

@@ -70,7 +70,6 @@ class Relays {
   readonly payloads: string[] = [];
   readonly peers = new Set(['a', 'b']);
   losesMessages = false;
-  protocol = PROTOCOL.version;
   now = 0;
 
   constructor() {
@@ -85,7 +84,7 @@ class Relays {
       host: { incarnation: `${node}-`.padEnd(36, '0') },
       cib: CIB,
       peers: this.peers,
-      protocolOf: () => this.protocol,
+      protocolOf: () => PROTOCOL.oldest,
     };
     const [state, effects] = relay.step(this.states[node], event, env as relay.Env);
     this.states[node] = state;
@@ -324,15 +323,13 @@ test('an inspection reaches the executor of another node, and a second one has t
   assert.deepEqual(relays.log, answer);
 });
 
-test('no inspection is sent for a user who may not configure resources, or to a node of the release before', () => {
+test('no inspection is sent for a user who may not configure resources', () => {
   const relays = new Relays();
   relays.inspect('tom');
-  relays.protocol = PROTOCOL.oldest;
-  relays.inspect();
 
   assert.deepEqual(
     relays.replies.map(({ refusal }) => refusal),
-    ['denied', 'unsupported'],
+    ['denied'],
   );
   assert.deepEqual(relays.payloads, []);
 });
@@ -351,16 +348,13 @@ test('a node connects to the address that the configuration gives a resource, an
   assert.deepEqual(decodeTaskAnswer(relays.replies.at(-1).output), { kind: 'ports', ports: [443] });
 });
 
-test('no task about ports is sent for a user who may only read, or to a node of the release before', () => {
+test('no task about ports is sent for a user who may only read', () => {
   const relays = new Relays();
   relays.connect('ip', 'sue');
-  relays.protocol = PROTOCOL.oldest;
-  relays.connect('ip');
-  relays.request('shop', 'b', { kind: 'list-ports' });
 
   assert.deepEqual(
     relays.replies.map(({ refusal }) => refusal),
-    ['denied', 'unsupported', 'unsupported'],
+    ['denied'],
   );
   assert.deepEqual(relays.payloads, []);
 });
