@@ -113,7 +113,10 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
     'src/postgresql src/core/postgresql agents/ocf/pacemaker/PostgreSQL agents/lib/postgresql-resident.sh',
     'postgresql-restart postgresql-resident postgresql-upgrade postgresql-wrong-clone',
   ],
-  ['src/databases src/crmsh/databases', 'redis-set-up galera-set-up postgresql-set-up'],
+  [
+    'src/databases src/crmsh/databases src/planning/procedures/databases',
+    'redis-set-up galera-set-up postgresql-set-up',
+  ],
   ['src/crmsh/postgresql', 'postgresql-set-up postgresql-restart'],
   ['src/crmsh/setup src/core/corosync', 'setup adopt start-and-stop remote-commands adopt-remotes'],
   ['src/crmsh/hosts src/system/ssh', 'sudo setup restore'],

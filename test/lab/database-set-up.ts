@@ -53,8 +53,8 @@ export async function followRemedies(hosts: Hosts, output: string, beginning: st
 }
 
 /**
- * Counts the points at which a set-up can be killed: the start of each job on a host, and the end of each call of `program` whose
- * arguments match `pattern`. The point with the number in the file `halt` blocks.
+ * Counts the points at which a set-up can be killed: the start of each job that changes a host, and the end of each call of `program`
+ * whose arguments match `pattern`. The point with the number in the file `halt` blocks.
  */
 export async function installHalts(hosts: Hosts, calls: Readonly<Record<string, string>>): Promise<void> {
   await hosts.writeFile(
@@ -62,8 +62,14 @@ export async function installHalts(hosts: Hosts, calls: Readonly<Record<string, 
     `cd ${hosts.sharedFolder} && [ -e halt ] || exit 0
     [ "$(flock points sh -c 'echo >> points; wc -l < points')" != "$(cat halt)" ] || { touch halted; sleep 600; }\n`,
   );
+  await hosts.writeFile(
+    '/usr/local/halt-job',
+    `job=$(cat)
+    case $job in *'"step":"inspect"'*) ;; *) sh /usr/local/halt ;; esac
+    exec <<END\n$job\nEND\n`,
+  );
   await hosts.executeOnAll(
-    `sed -i '1a [ "\${1:-}" != database-setup ] || sh /usr/local/halt' /usr/lib/pacemaker-ts/bin/launch`,
+    `sed -i '1a [ "\${1:-}" != database-setup ] || . /usr/local/halt-job' /usr/lib/pacemaker-ts/bin/launch`,
   );
   for (const [program, pattern] of Object.entries(calls)) {
     const wrapper = `#!/bin/sh\n/usr/bin/${program} "$@" || exit\ncase "$*" in ${pattern}) sh /usr/local/halt >/dev/null 2>&1 ;; esac\n`;

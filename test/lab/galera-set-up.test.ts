@@ -164,7 +164,7 @@ testOnHosts(
             countInFolder(hosts, 'node2', '/var/lib/mysql.replaced-1'),
           ]);
           assert.deepEqual(counts, [1000, 7], `point ${point}`);
-          assert.ok(isKilled || point > 10, `only ${point} points`);
+          assert.ok(isKilled || point > 7, `only ${point} points`);
         }
 
         await hosts.execute('node1', 'crm configure property stop-all-resources=false');

@@ -38,6 +38,7 @@ async function repeat(session: Session, request: Request, given: Values): Promis
 export const GALERA_KIND: DatabaseKind<GaleraFacts> = {
   name: 'galera',
   program: 'MariaDB',
+  agents: [{ provider: 'heartbeat', type: 'galera' }],
   recipe: GALERA,
   managesServer: (type, { config }) =>
     /^(?:galera|mariadb|mysqld?)(?:\.service)?$/.test(type) &&

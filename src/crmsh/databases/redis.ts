@@ -84,6 +84,7 @@ async function repeat(
 export const REDIS_KIND: DatabaseKind<RedisFacts> = {
   name: 'redis',
   program: 'Redis',
+  agents: [{ provider: 'heartbeat', type: 'redis' }],
   recipe: REDIS,
   managesServer: (type, { config }) =>
     /^redis(?:-server)?(?:\.service)?$/.test(type) && (config === undefined || USUAL_FILE.test(config)),

@@ -6,36 +6,15 @@ import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, idOf } from '../../core/xml/element.ts';
+import type { DatabaseAgent, Host, Request } from '../../planning/procedures/databases/facts.ts';
 import { hostTime } from '../../system/clock.ts';
-import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 
-export interface Host extends ClusterHost {
-  /** That of the first link of Corosync. */
-  readonly address: string;
-}
+export type { Host, Request };
 
-export interface Request {
-  /** The id of the clone. */
-  readonly id: string;
-  /** The id of the primitive. */
-  readonly server: string;
-  /** Those of the primitive. Absent before the first run. */
-  readonly parameters: Values | undefined;
-  readonly status: ClusterStatus;
-  readonly hosts: readonly Host[];
-  /** The nodes of `primary=` and `replace=`. */
-  readonly primary: string | undefined;
-  readonly replaced: readonly string[];
-}
-
-export interface DatabaseAgent {
-  readonly provider: string;
-  readonly type: string;
-}
-
-export async function queryStatus(session: Session): Promise<ClusterStatus | Failure> {
+async function queryStatus(session: Session): Promise<ClusterStatus | Failure> {
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined)
     return failWith(reply.ok ? 'the cluster has no CIB' : reply.message);
@@ -53,11 +32,36 @@ async function listHosts(session: Session): Promise<readonly Host[] | Failure> {
   }));
 }
 
-/** The default id is the name of the agent. */
+/** The present agent of a database, and those of its earlier recipes. */
+export type DatabaseAgents = readonly [present: DatabaseAgent, ...earlier: DatabaseAgent[]];
+
+function readPrimitive(
+  status: ClusterStatus,
+  id: string,
+): Pick<Request, 'status' | 'server' | 'parameters' | 'agent'> {
+  const clone = status.resourceById.get(id)?.xml;
+  const primitive = clone && child(clone, 'primitive');
+  return {
+    status,
+    server: (primitive && idOf(primitive)) ?? `${id}-server`,
+    parameters: primitive && readPairs(primitive),
+    agent: primitive && {
+      provider: attribute(primitive, 'provider') ?? '',
+      type: attribute(primitive, 'type') ?? '',
+    },
+  };
+}
+
+export const updateRequest = (request: Request, status: ClusterStatus): Request => ({
+  ...request,
+  ...readPrimitive(status, request.id),
+});
+
+/** The default id is the name of the present agent. */
 export async function readRequest(
   session: Session,
-  { provider, type }: DatabaseAgent,
-  { id = type.toLowerCase(), primary, replace = '' }: Values,
+  agents: DatabaseAgents,
+  { id = agents[0].type.toLowerCase(), primary, replace = '' }: Values,
 ): Promise<Request | Failure> {
   if (session.usesCibFile)
     return failWith(
@@ -75,16 +79,15 @@ export async function readRequest(
   const unknown = [primary, ...replaced].find(name => name !== undefined && resolve(name) === undefined);
   if (unknown !== undefined) return failWith(`there is no node "${unknown}"`);
 
-  const clone = status.resourceById.get(id)?.xml;
-  const primitive = clone && child(clone, 'primitive');
-  if (clone !== undefined && (primitive && attribute(primitive, 'type')) !== type)
-    return failWith(`${id} is no clone of ocf:${provider}:${type}; choose another id with id=`);
+  const present = readPrimitive(status, id);
+  if (status.resourceById.has(id) && !agents.some(({ type }) => type === present.agent?.type))
+    return failWith(
+      `${id} is no clone of ocf:${agents[0].provider}:${agents[0].type}; choose another id with id=`,
+    );
 
   return {
     id,
-    server: (primitive && idOf(primitive)) ?? `${id}-server`,
-    parameters: primitive && readPairs(primitive),
-    status,
+    ...present,
     hosts,
     primary: resolve(primary),
     replaced: replaced.flatMap(name => resolve(name) ?? []),

@@ -1,30 +1,29 @@
 /** The servers of Redis or MariaDB on the hosts, and the differences between their set-ups. */
 import { randomUUID } from 'node:crypto';
+import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import type { Job, ServerFacts, Step } from '../../databases/job.ts';
+import type { Choice } from '../../planning/procedures/databases/prepare-servers.ts';
 import { runJobs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
-import type { Host, Request } from './request.ts';
+import { type DatabaseAccess, type DatabaseProcedure, runDatabaseSteps } from './procedure.ts';
+import type { DatabaseAgents, Host, Request } from './request.ts';
 import type { Rivalry } from './request-checks.ts';
 
 export type Server<Facts extends ServerFacts = ServerFacts> = Host & Facts;
 
-export interface Choice {
-  /** The server from which all others get their data. Absent if the agent can choose it. */
-  readonly leader: string | undefined;
-  /** Further values for the text of the recipe. */
-  readonly values: Values;
-}
+export type { Choice };
 
 export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
-  /** Of the script, and of its agent. */
+  /** Of the script. */
   readonly name: Job['program'];
+  readonly agents: DatabaseAgents;
   readonly recipe: TerminalRecipe;
   /** The hosts that get a server, or the mistake in the values. */
   readonly selectHosts: (request: Request, values: Values) => readonly Host[] | Failure;
-  /** Refuses unless the data of each host are served, or the user has given them up. */
+  /** Refuses unless the data of each host are served, or the user has given them up. It is repeated before each step, and must keep its leader. */
   readonly choose: (request: Request, servers: readonly Server<Facts>[], values: Values) => Choice | Failure;
   /** The lines of the plan for one host, after the stop of its server. */
   readonly describeSteps: (server: Server<Facts>, choice: Choice) => readonly string[];
@@ -38,13 +37,13 @@ export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
   readonly listFurtherResources: (request: Request) => readonly string[];
   /** Why the servers do not replicate, although the cluster has started them. */
   readonly listStragglers?: (servers: readonly Server<Facts>[], primary: string) => readonly string[];
-  /** The run on an existing service. It stops no server, and replaces no data. */
+  /** The run on an existing service. It stops no server, and replaces no data. `false` follows printed errors. */
   readonly repeat: (
     session: Session,
     request: Request,
     values: Values,
     isPlan: boolean,
-  ) => Promise<true | Failure>;
+  ) => Promise<boolean | Failure>;
 }
 
 type Kind = Pick<DatabaseKind<ServerFacts>, 'name' | 'program'>;
@@ -92,3 +91,26 @@ export async function inspectServers<Facts extends ServerFacts>(
   const silent = servers.find(({ hasData }) => typeof hasData !== 'boolean');
   return silent === undefined ? servers : failWith(`${silent.name} has not reported its data`);
 }
+
+export function createAccess<Facts extends ServerFacts>(
+  session: Session,
+  kind: DatabaseKind<Facts>,
+): DatabaseAccess<Server<Facts>, Step> {
+  return {
+    script: kind.name,
+    inspect: async (request, host) => {
+      const servers = await inspectServers(session, { kind, request }, [host]);
+      return isExpectedFailure(servers) ? servers : expectDefined(servers[0], 'the server of a host');
+    },
+    runStep: ({ request }, step, hosts) => runStep(session, { kind, request }, hosts, () => step),
+    record: ({ request }, node) =>
+      expectDefined(kind.recordLeader, 'the record of a leader')(session, request, node),
+  };
+}
+
+/** Runs a procedure on the servers of a kind, with the mark of its script. Prints its last lines, and sets the exit status. */
+export const runServerSteps = <Facts extends ServerFacts>(
+  session: Session,
+  { kind, request }: { readonly kind: DatabaseKind<Facts>; readonly request: Request },
+  procedure: DatabaseProcedure<Server<Facts>, Step>,
+): Promise<boolean> => runDatabaseSteps(session, { access: createAccess(session, kind), request }, procedure);

@@ -57,7 +57,8 @@ async function runScript(line: string, { text = '', a, b, laterB, failingStep }:
     if (call.kind !== 'cib') return { ok: true };
     const outcome = performCall(cib, call, { validate: () => [] });
     if (outcome.ok) cib = outcome.cib;
-    if (call.operation !== 'query') changes.push(call.operation === 'patch' ? 'commit' : 'record');
+    if (call.operation !== 'query' && call.section !== 'status')
+      changes.push(call.operation === 'patch' ? 'commit' : 'record');
     return outcome;
   };
 
@@ -70,7 +71,11 @@ async function runScript(line: string, { text = '', a, b, laterB, failingStep }:
     if (`${host} ${step}` === failingStep) return { status: 255, output: '', errors: 'no answer' };
     if (step !== 'inspect') changes.push(`${host} ${step}`);
     const own = host === 'a' ? a : { ...b, ...(changes.includes('b stop') && laterB) };
-    return answer(JSON.stringify({ ...FACTS[program], ...own }));
+    const effects = {
+      ...(changes.includes(`${host} stop`) && { isRunning: false }),
+      ...(changes.includes(`${host} replace`) && { hasData: false }),
+    };
+    return answer(JSON.stringify({ ...FACTS[program], ...own, ...effects }));
   };
 
   const { session, takeOutput, takeErrors } = createTestSession(runCommand, {
@@ -199,7 +204,7 @@ const RUNS: readonly (readonly [string, string, Situation, string])[] = [
     { a: RUNNING, b: RUNNING },
     'b persist, a stop, b stop, b lead, a replace, record, commit',
   ],
-  ['keys that arrive before the stop end the set-up', REDIS, { laterB: KEYS }, 'b stop, a stop'],
+  ['keys that arrive before the stop end the set-up', REDIS, { laterB: KEYS }, 'b stop'],
   [
     'a Galera begins before any data are moved',
     `${GALERA} primary=a replace=b`,

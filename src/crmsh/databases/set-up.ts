@@ -1,36 +1,36 @@
-/**
- * `crm script run redis` and `crm script run galera`.
- *
- * Both agents copy the first primary over all other servers. So the resources are created last, when each other server is empty or a
- * part of the same database. Until then a killed set-up has only stopped servers and moved files, and the same command continues it.
- */
-import {
-  type Failure,
-  failWith,
-  failWithAll,
-  failWithAny,
-  isExpectedFailure,
-} from '../../core/base/failure.ts';
+/** `crm script run redis` and `crm script run galera`: the plan, and the goals for the decisions of `planning/procedures/databases`. */
+import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
-import type { ServerFacts, Step } from '../../databases/job.ts';
+import type { ServerFacts } from '../../databases/job.ts';
+import {
+  decideStart,
+  readProgress,
+  type StartGoal,
+} from '../../planning/procedures/databases/await-start.ts';
+import {
+  describeRemains,
+  describeUnknownEnd,
+  needsServers,
+} from '../../planning/procedures/databases/creation.ts';
+import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
+import {
+  decidePreparation,
+  type PreparationGoal,
+  refuseSilences,
+} from '../../planning/procedures/databases/prepare-servers.ts';
 import type { Session } from '../session/session.ts';
 import { configure } from './configure.ts';
+import { deleteMark, observeHosts, watchDatabase } from './procedure.ts';
 import { type Host, type Request, readRequest } from './request.ts';
-import { describeDependents, findFirstRunProblem, listRivals } from './request-checks.ts';
-import { type Choice, type DatabaseKind, inspectServers, runStep, type Server } from './servers.ts';
-import { watchStart } from './watch-start.ts';
+import { canStartService, describeDependents, findFirstRunProblem, listRivals } from './request-checks.ts';
+import { type Choice, createAccess, type DatabaseKind, runServerSteps, type Server } from './servers.ts';
 
 interface SetUp<Facts extends ServerFacts> {
   readonly kind: DatabaseKind<Facts>;
   readonly request: Request;
   readonly values: Values;
   readonly hosts: readonly Host[];
-}
-
-interface Survey<Facts extends ServerFacts> {
-  readonly servers: readonly Server<Facts>[];
-  readonly choice: Choice;
 }
 
 function listRequestProblems<Facts extends ServerFacts>({
@@ -60,31 +60,15 @@ function listHostObstacles({ replaced }: Request, server: Server): readonly stri
   return starters.flatMap(describeDependents).map(text => `${name}: ${text}`);
 }
 
-/** A host that cannot be asked can have data, which the agent would replace at its return. */
-function explainSilence({ status }: Request, hosts: readonly Host[], failure: Failure): Failure {
-  const lines = failure.parts ?? [failure.message];
-  const absent = hosts.filter(
-    ({ name }) => !status.nodeByName.get(name)?.online && lines.some(line => line.startsWith(`${name}: `)),
-  );
-  const advice = absent.map(
-    ({ name }) =>
-      `${name} is down, and its data would be replaced at its return: boot it, and repeat the command`,
-  );
-  return failWithAll([...lines, ...advice]);
-}
-
-async function survey<Facts extends ServerFacts>(
-  session: Session,
+function chooseLeader<Facts extends ServerFacts>(
   setUp: SetUp<Facts>,
-): Promise<Survey<Facts> | Failure> {
-  const { kind, request, values, hosts } = setUp;
-  const servers = await inspectServers(session, setUp, hosts);
-  if (isExpectedFailure(servers)) return explainSilence(request, hosts, servers);
-
-  const choice =
+  { request, servers }: DatabaseFacts<Server<Facts>>,
+): Choice | Failure {
+  return (
+    failWithAny(listRequestProblems({ ...setUp, request })) ??
     failWithAny(servers.flatMap(server => listHostObstacles(request, server))) ??
-    kind.choose(request, servers, values);
-  return isExpectedFailure(choice) ? choice : { servers, choice };
+    setUp.kind.choose(request, servers, setUp.values)
+  );
 }
 
 /** A clone also starts on a node whose data nobody has looked at, such as a remote node. */
@@ -111,46 +95,50 @@ function describePlan<Facts extends ServerFacts>(
   ].map(line => `${name}: ${line}`);
 }
 
-/** One at a time, and the leader last: so the last server of a Galera has all commits. */
-async function stopServers<Facts extends ServerFacts>(
+function prepareServers<Facts extends ServerFacts>(
   session: Session,
   setUp: SetUp<Facts>,
-  { servers, choice }: Survey<Facts>,
-): Promise<true | Failure> {
-  const leaders = servers.filter(({ name }) => name === choice.leader);
-  const persisting = leaders.filter(({ isRunning }) => isRunning && setUp.kind.persistsLeader);
-  const persisted = await runStep(session, setUp, persisting, () => 'persist');
-  if (isExpectedFailure(persisted)) return persisted;
-
-  for (const server of [...servers.filter(other => !leaders.includes(other)), ...leaders]) {
-    const stopped = await runStep(session, setUp, [server], () => 'stop');
-    if (isExpectedFailure(stopped)) return stopped;
-  }
-  return true;
+  { leader, text }: Pick<PreparationGoal<Server<Facts>>, 'leader' | 'text'>,
+): Promise<boolean> {
+  const { kind, request, hosts } = setUp;
+  const goal: PreparationGoal<Server<Facts>> = {
+    program: kind.program,
+    text,
+    knownNodes: request.status.nodes.map(({ name }) => name),
+    recordedNode: kind.recordLeader === undefined ? undefined : leader,
+    leader,
+    persistsLeader: kind.persistsLeader,
+    choose: facts => chooseLeader(setUp, facts),
+  };
+  return runServerSteps(session, setUp, {
+    selectHosts: (_, past) => (needsServers(past) ? hosts : []),
+    decide: (facts, past) => decidePreparation(goal, facts, past),
+    giveBack: (facts, past) => describeRemains(goal, facts, { past, stoppingStep: 'stop' }),
+    advice: describeUnknownEnd(goal),
+  });
 }
 
-async function prepareServers<Facts extends ServerFacts>(
+function watchStart<Facts extends ServerFacts>(
   session: Session,
-  setUp: SetUp<Facts>,
-): Promise<true | Failure> {
-  const { kind, request } = setUp;
-
-  // A client can have written to an empty server between the first look and its stop.
-  const surveyed = await survey(session, setUp);
-  if (isExpectedFailure(surveyed)) return surveyed;
-  const { leader } = surveyed.choice;
-
-  // No data are moved before the leader is known to be usable.
-  const leaders = surveyed.servers.filter(({ name }) => name === leader);
-  const led = await runStep(session, setUp, leaders, () => 'lead');
-  if (isExpectedFailure(led)) return led;
-
-  const followers = surveyed.servers.filter(({ name }) => name !== leader);
-  const selectStep = ({ name }: Host): Step => (request.replaced.includes(name) ? 'replace' : 'follow');
-  const followed = await runStep(session, setUp, followers, selectStep);
-  if (isExpectedFailure(followed)) return followed;
-
-  return leader === undefined ? true : (kind.recordLeader?.(session, request, leader) ?? true);
+  { kind, request, hosts }: SetUp<Facts>,
+): Promise<boolean> {
+  const serving = hosts.filter(({ name }) => canStartService(request, name));
+  const goal: StartGoal<Server<Facts>> = {
+    nodes: serving.map(({ name }) => name),
+    furtherResources: kind.listFurtherResources(request),
+    hasReplicas: kind.hasReplicas,
+    listStragglers: kind.listStragglers,
+  };
+  const isInspected = (present: Request): boolean =>
+    kind.listStragglers !== undefined && readProgress(goal, present).isComplete;
+  return watchDatabase(
+    session,
+    { access: createAccess(session, kind), request },
+    {
+      selectHosts: present => (isInspected(present) ? serving : []),
+      decide: (facts, past) => decideStart(goal, facts, past),
+    },
+  );
 }
 
 async function createService<Facts extends ServerFacts>(
@@ -159,9 +147,11 @@ async function createService<Facts extends ServerFacts>(
   isPlan: boolean,
 ): Promise<boolean | Failure> {
   const { kind, request, values, hosts } = setUp;
-  const surveyed = failWithAny(listRequestProblems(setUp)) ?? (await survey(session, setUp));
-  if (isExpectedFailure(surveyed)) return surveyed;
-  const { servers, choice } = surveyed;
+  const mistake = failWithAny(listRequestProblems(setUp));
+  if (mistake !== undefined) return mistake;
+  const facts = await observeHosts({ access: createAccess(session, kind), request }, hosts);
+  const choice = refuseSilences(facts) ?? chooseLeader(setUp, facts);
+  if (isExpectedFailure(choice)) return choice;
 
   const derive: typeof kind.recipe.derive = (given, cluster) => {
     const derived = kind.recipe.derive?.(given, cluster) ?? { values: {} };
@@ -172,21 +162,15 @@ async function createService<Facts extends ServerFacts>(
   const text = `${filled.text}${formatBans(request, hosts)}`;
   if (!(await configure(session, text, { commits: false }))) return false;
 
-  for (const line of servers.flatMap(server => describePlan(setUp, server, choice))) session.writeLine(line);
+  for (const line of facts.servers.flatMap(server => describePlan(setUp, server, choice)))
+    session.writeLine(line);
   const first = choice.leader ?? 'The server with the newest data';
   session.write(`${first} starts first, with this configuration:\n${text}`);
   if (isPlan) return true;
 
-  const stopped = await stopServers(session, setUp, surveyed);
-  const prepared = isExpectedFailure(stopped) ? stopped : await prepareServers(session, setUp);
-  if (isExpectedFailure(prepared))
-    return failWithAll([
-      ...(prepared.parts ?? [prepared.message]),
-      `${request.id} is not created, and servers can be stopped. No data are deleted: correct that, and repeat the command`,
-    ]);
-
-  if (!(await configure(session, text, { commits: true }))) return false;
-  return watchStart(session, setUp, hosts);
+  return (
+    (await prepareServers(session, setUp, { leader: choice.leader, text })) && watchStart(session, setUp)
+  );
 }
 
 async function runSetUp<Facts extends ServerFacts>(
@@ -195,7 +179,7 @@ async function runSetUp<Facts extends ServerFacts>(
   values: Values,
   isPlan: boolean,
 ): Promise<boolean | Failure> {
-  const request = await readRequest(session, { provider: 'heartbeat', type: kind.name }, values);
+  const request = await readRequest(session, kind.agents, values);
   if (isExpectedFailure(request)) return request;
 
   if (request.parameters !== undefined) {
@@ -203,7 +187,9 @@ async function runSetUp<Facts extends ServerFacts>(
       return failWith(
         `${request.id} exists, and its agent copies the data by itself: replace= is only for the first run`,
       );
-    return kind.repeat(session, request, values, isPlan);
+    const result = await kind.repeat(session, request, values, isPlan);
+    if (result === true && !isPlan) await deleteMark(session, kind.name, request);
+    return result;
   }
 
   const hosts = kind.selectHosts(request, values);

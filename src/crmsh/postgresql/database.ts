@@ -28,7 +28,7 @@ export const listOnlineHosts = ({ hosts, status }: Database): readonly Host[] =>
   hosts.filter(({ name }) => status.nodeByName.get(name)?.online);
 
 export async function readDatabase(session: Session, values: Values): Promise<Database | Failure> {
-  const request = await readRequest(session, AGENT, values);
+  const request = await readRequest(session, [AGENT], values);
   if (isExpectedFailure(request)) return request;
 
   const keepsOld = parseBoolean(values.keep ?? 'true');
