@@ -484,7 +484,14 @@ async function exportAndImport({ page, demo }: Scene): Promise<void> {
   for (const id of ['grp-Ip-Fs-Web', 'ms-Data-R0'])
     await call(demo, `resources/${id}/stop`, {}).then(() => waitUntilIdle(demo));
   await exportText();
-  await importText(page, 'property stonith-enabled=false\n', 'replace');
+  const emptyFile = 'property stonith-enabled=false\n';
+  await importText(page, emptyFile, 'replace');
+  await page.getByText(/removes the last fencing \(fence-bus\)/).waitFor();
+
+  // As the refusal advises, fencing is switched off by a change of its own.
+  await demo.runTool('crm', ['--yes', 'configure', 'property', 'fencing-enabled=false']);
+  await exportText();
+  await importText(page, emptyFile, 'replace');
   await press(page, /^Commit, stopping/);
   await page
     .getByLabel(/^Type/)
