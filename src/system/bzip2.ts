@@ -1,5 +1,5 @@
 /**
- * Compression with the system's libbz2, for Pacemaker's IPC messages and for the scheduler inputs, which `pacemakerd` saves without a
+ * Compression with the system's libbz2, for Pacemaker's IPC messages and remote frames, and for the scheduler inputs, which `pacemakerd` saves without a
  * fork. All functions throw if it is not installed. input-file.ts reads files with the program bzip2: they have no known length.
  */
 import { promisify } from 'node:util';
@@ -31,7 +31,8 @@ export async function compress(data: Buffer, maxSize: number): Promise<Buffer | 
   return status === BZ_OK ? output.subarray(0, size[0]) : undefined;
 }
 
-export function decompress(data: Buffer, length: number): Buffer | undefined {
+/** Returns `undefined` if the data are damaged, or the result is longer than `length`. */
+export function decompress(data: Uint8Array, length: number): Buffer | undefined {
   library ??= load();
   const output = Buffer.alloc(length);
   const size = [length];

@@ -6,7 +6,8 @@ import { PAGES, readFile } from './pages.ts';
 const CONSTANTS = {
   'characters of the CIB, without the operation histories': 'core/cib/limits.ts MAX_CIB_LENGTH',
   'characters of the operation histories': 'core/cib/limits.ts MAX_HISTORY_LENGTH',
-  'bytes of a message to a remote node, such as the CIB': 'core/messages/remote-frame.ts MAX_FRAME_BYTES',
+  'bytes of a message to or from a remote node, such as the CIB, also after decompression':
+    'core/messages/remote-frame.ts MAX_FRAME_BYTES',
   'characters of one request': 'core/messages/client.ts MAX_REQUEST_LENGTH',
   'bytes of an input file, also after decompression': 'core/base/encoding.ts MAX_INPUT_BYTES',
   'characters of a file for `crm apply`': 'planning/apply/file-size.ts MAX_FILE_LENGTH',

@@ -1,6 +1,6 @@
 /**
  * Frames of Pacemaker Remote: a header of 40 bytes, then XML and a NUL. The numbers of the header have the sender's byte
- * order, which the first one shows.
+ * order, which the first one shows. Pacemaker 3.0.4 compresses a long text with bzip2; this project only reads such frames.
  */
 import { type Failure, failWith, isExpectedFailure } from '../base/failure.ts';
 
@@ -34,14 +34,25 @@ export interface ReadFrames {
 interface Header {
   readonly size: number;
   readonly textOffset: number;
+  /** With the NUL, and after the decompression. */
+  readonly textSize: number;
+  readonly isCompressed: boolean;
 }
 
-/** Splits the bytes of one connection into frames. It holds only bytes that have arrived, whatever a header announces. */
+/** Returns undefined if the data are damaged, or unpack to more than `maxSize` bytes. It must not hold more than these. */
+export type Decompress = (data: Uint8Array, maxSize: number) => Uint8Array | undefined;
+
+/** Splits the bytes of one connection into frames. Until a frame is complete, it holds only bytes that have arrived. */
 export class FrameReader {
   /** The start of a frame is in its first `#length` bytes. */
   #buffer = new Uint8Array(0);
   #length = 0;
   #problem: string | undefined;
+  readonly #decompress: Decompress;
+
+  constructor(decompress: Decompress) {
+    this.#decompress = decompress;
+  }
 
   read(chunk: Uint8Array): ReadFrames {
     const texts: string[] = [];
@@ -64,18 +75,38 @@ export class FrameReader {
   }
 
   #readFrames(texts: string[]): string | undefined {
+    let unpackedBytes = 0;
     while (this.#length >= HEADER_SIZE) {
       const header = readHeader(this.#buffer);
       if (isExpectedFailure(header)) return header.message;
-      const { size, textOffset } = header;
+      const { size, textSize, isCompressed } = header;
       if (this.#length < size) break;
-      if (this.#buffer[size - 1] !== 0) return 'the text of a frame does not end with NUL';
-      // An agent's output can be in any encoding, so invalid bytes are replaced.
-      texts.push(new TextDecoder().decode(this.#buffer.subarray(textOffset, size - 1)));
+
+      // One chunk can have a hundred short frames that each unpack to the limit.
+      if (isCompressed) unpackedBytes += textSize;
+      if (unpackedBytes > MAX_FRAME_BYTES)
+        return `frames that arrive together unpack to more than ${MAX_FRAME_BYTES} bytes`;
+
+      const text = this.#readText(header);
+      if (isExpectedFailure(text)) return text.message;
+      texts.push(text);
       this.#buffer = this.#buffer.slice(size, this.#length);
       this.#length -= size;
     }
     return undefined;
+  }
+
+  #readText({ size, textOffset, textSize, isCompressed }: Header): string | Failure {
+    const body = this.#buffer.subarray(textOffset, size);
+    const bytes = isCompressed ? this.#decompress(body, textSize) : body;
+    if (bytes?.length !== textSize)
+      return failWith(
+        `a compressed frame does not unpack to the ${textSize} bytes that its header announces`,
+      );
+    if (bytes.at(-1) !== 0) return failWith('the text of a frame does not end with NUL');
+
+    // An agent's output can be in any encoding, so invalid bytes are replaced.
+    return new TextDecoder().decode(bytes.subarray(0, -1));
   }
 }
 
@@ -84,14 +115,20 @@ function readHeader(bytes: Uint8Array): Header | Failure {
   const isLittleEndian = view.getUint32(0, true) === MAGIC;
   const read = (offset: number) => view.getUint32(offset, isLittleEndian);
   if (read(0) !== MAGIC) return failWith('the data are no frame of Pacemaker Remote');
+
   const size = read(OFFSET.size);
   const textOffset = read(OFFSET.text);
   const textSize = read(OFFSET.textSize);
-  if (read(OFFSET.compressedSize) !== 0) return failWith('compressed frames are not supported');
-  if (size > MAX_FRAME_BYTES) return failWith(`a frame has ${size} bytes, the limit is ${MAX_FRAME_BYTES}`);
-  if (textOffset < HEADER_SIZE || textSize === 0 || textOffset + textSize !== size)
+  const compressedSize = read(OFFSET.compressedSize);
+  const isCompressed = compressedSize !== 0;
+  const bodySize = isCompressed ? compressedSize : textSize;
+
+  const largestSize = isCompressed ? Math.max(size, textOffset + textSize) : size;
+  if (largestSize > MAX_FRAME_BYTES)
+    return failWith(`a frame has ${largestSize} bytes, the limit is ${MAX_FRAME_BYTES}`);
+  if (textOffset < HEADER_SIZE || textSize === 0 || textOffset + bodySize !== size)
     return failWith(
-      `the sizes in the header of a frame do not fit: ${textOffset} + ${textSize} is not ${size}`,
+      `the sizes in the header of a frame do not fit: ${textOffset} + ${bodySize} is not ${size}`,
     );
-  return { size, textOffset };
+  return { size, textOffset, textSize, isCompressed };
 }

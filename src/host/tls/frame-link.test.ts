@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
 import { encodeFrame } from '../../core/messages/remote-frame.ts';
+import { compress } from '../../system/bzip2.ts';
 import { RemoteLinks } from '../executor/remote-links.ts';
 import { CertificateWatch } from './certificate-watch.ts';
 import { FrameLink } from './frame-link.ts';
@@ -84,7 +86,8 @@ test('a closed port is not reported as a problem of the key', async t => {
   assert.equal(await exchange(port, key), 'connection refused');
 });
 
-test('OpenSSL connects with TLS 1.2, and bytes that are no frame end the connection', async t => {
+/** Connects OpenSSL to a server that sends each text back. */
+async function connectToEcho(t: TestContext) {
   const psk = randomBytes(256);
   const { port, closed } = await startEcho(t, createKey('short', psk));
   const socket = connectTls({
@@ -96,15 +99,61 @@ test('OpenSSL connects with TLS 1.2, and bytes that are no frame end the connect
     checkServerIdentity: () => undefined,
   });
   t.after(() => void socket.destroy());
-  const frame = Buffer.concat(encodeFrame('<a/>', 1));
-  socket.write(frame);
+
   const received: Buffer[] = [];
   socket.on('data', bytes => received.push(bytes));
-  while (Buffer.concat(received).length < frame.length) await once(socket, 'data');
-  assert.deepEqual(Buffer.concat(received), frame);
+  const assertEcho = async (text: string): Promise<void> => {
+    const frame = Buffer.concat(encodeFrame(text, 1));
+    while (Buffer.concat(received).length < frame.length) await once(socket, 'data');
+    assert.deepEqual(Buffer.concat(received), frame);
+  };
+  return { socket, closed, assertEcho };
+}
+
+test('OpenSSL connects with TLS 1.2, and bytes that are no frame end the connection', async t => {
+  const { socket, closed, assertEcho } = await connectToEcho(t);
+  socket.write(Buffer.concat(encodeFrame('<a/>', 1)));
+  await assertEcho('<a/>');
   socket.write('x'.repeat(40));
   assert.equal(await closed, 'the data are no frame of Pacemaker Remote');
 });
+
+/** As Pacemaker 3.0.4 sends a text of 128 KiB or more. */
+function createCompressedFrame(body: Buffer, textSize: number): Buffer {
+  const header = Buffer.from(encodeFrame('', 1)[0]);
+  header.writeUInt32LE(header.length + body.length, 24);
+  header.writeUInt32LE(body.length, 32);
+  header.writeUInt32LE(textSize, 36);
+  return Buffer.concat([header, body]);
+}
+
+const LONG_TEXT = `<a output="${'the inode has been checked; '.repeat(7000)}"/>`;
+const LONG_SIZE = LONG_TEXT.length + 1;
+const compressLongText = () => compress(Buffer.from(`${LONG_TEXT}\0`), LONG_SIZE);
+/** 1 GiB of zeros, compressed by `bzip2 -9`, and again by gzip for a shorter line. */
+const ZEROS = gunzipSync(
+  Buffer.from(
+    'H4sIAAAAAAACA3OKyrA0dIxUC47k43x0nzG+z4HhAAMDhwKDQYOvm9MC1ZVcDdNH5Uflh768R038SYauoBMgeRawijOsmssmKjknunTyixe5WgRM+NbxhAkArBvK1REDAAA=',
+    'base64',
+  ),
+);
+
+test('a compressed frame is read, and its text is sent back uncompressed', async t => {
+  const { socket, assertEcho } = await connectToEcho(t);
+  socket.write(createCompressedFrame(await compressLongText(), LONG_SIZE));
+  await assertEcho(LONG_TEXT);
+});
+
+for (const [title, createBody, textSize] of [
+  ['is damaged', async () => (await compressLongText()).fill(1, 20), LONG_SIZE],
+  ['is shorter than announced', compressLongText, LONG_SIZE + 1],
+  ['unpacks to 1 GiB', async () => ZEROS, LONG_SIZE],
+] as const)
+  test(`a compressed frame that ${title} ends the connection`, async t => {
+    const { socket, closed } = await connectToEcho(t);
+    socket.write(createCompressedFrame(await createBody(), textSize));
+    assert.match(await closed, /^a compressed frame does not unpack to the \d+ bytes/);
+  });
 
 test('each call of send is a record of its own', async () => {
   const settings = await readTlsSettings(createKey('records'));

@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import { getSystemErrorMessage } from 'node:util';
 import { encodeFrame, FrameReader, MAX_FRAME_BYTES } from '../../core/messages/remote-frame.ts';
+import { decompress } from '../../system/bzip2.ts';
 import { DeadlineTimer } from '../../system/deadline-timer.ts';
 import type { TlsRole } from './credentials.ts';
 import { TlsSession } from './tls-session.ts';
@@ -31,7 +32,7 @@ export class FrameLink {
   readonly #socket: Socket;
   readonly #settings: TlsSettings;
   readonly #session: TlsSession;
-  readonly #reader = new FrameReader();
+  readonly #reader = new FrameReader(decompressFrame);
   #handlers: FrameHandlers | undefined;
   #timer: DeadlineTimer | undefined;
   #isEnded = false;
@@ -120,6 +121,15 @@ export class FrameLink {
       setTimeout(() => this.#socket.destroy(), CLOSE_TIMEOUT_MS).unref();
     } else this.#socket.destroy();
     queueMicrotask(() => this.#handlers?.closed(reason));
+  }
+}
+
+/** A host without libbz2 loses only this connection, and not its executor. */
+function decompressFrame(data: Uint8Array, maxSize: number): Uint8Array | undefined {
+  try {
+    return decompress(data, maxSize);
+  } catch {
+    return undefined;
   }
 }
 
