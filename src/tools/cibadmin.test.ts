@@ -156,3 +156,16 @@ test('crm_verify requires a complete configuration', async () => {
   writeFileSync(file, CIB);
   assert.equal((await runCrmVerify('-L')).exit, 'ok');
 });
+
+test('pcs finds --update-status in the help, and its patch changes the configuration and the status', async () => {
+  assert.match((await runCibadmin('--help-all')).out, /--update-status/);
+
+  const patch = `<diff format="2">
+    <change operation="delete" path="/cib/configuration/resources/primitive[@id='b']"/>
+    <change operation="create" path="/cib/status" position="0"><node_state id="1"/></change>
+  </diff>`;
+  assert.equal((await runCibadmin('--patch', '--update-status', '--xml-text', patch)).exit, 'ok');
+  const stored = readFileSync(file, 'utf8');
+  assert.doesNotMatch(stored, /id="b"/);
+  assert.match(stored, /<node_state id="1"/);
+});

@@ -122,6 +122,12 @@ const definition = defineCommand({
       group: 'additional',
       help: 'Create elements that do not exist (with --modify)',
     },
+    // pcs looks for this option in the help before it adds a disk to fence_scsi.
+    'update-status': {
+      takes: 'nothing',
+      group: 'additional',
+      help: 'Accepted for pcs: --patch always applies the changes of the status, too',
+    },
     force: { short: 'f', takes: 'nothing', group: 'additional', help: 'Confirm a dangerous command' },
     local: {
       short: 'l',
