@@ -118,6 +118,11 @@ const listDebianFiles = (options: PackageOptions): readonly PackageFile[] => [
     source: join(import.meta.dirname, SOURCES[options.role].overrides),
   },
   ...buildDebAliases(options),
+  {
+    target: `${PROGRAM_FOLDER}/scripts/keep-agents`,
+    source: join(import.meta.dirname, 'keep-agents'),
+    mode: 0o755,
+  },
   // See deb/postinst.
   {
     target: `${PROGRAM_FOLDER}/${basename(SOURCES[options.role].unit)}`,

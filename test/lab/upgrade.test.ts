@@ -43,6 +43,26 @@ async function startOldCluster(hosts: Hosts) {
   return { cluster, services, oldPackage, upgrade: (host: string) => upgradeHost(hosts, host, newPackage) };
 }
 
+const readInstallation = (hosts: Hosts, host: string): Promise<string> =>
+  hosts.execute(
+    host,
+    'dpkg -l pacemaker-ts; dpkg --verify pacemaker-ts; pacemakerd --features; systemctl is-active pacemaker || true',
+  );
+
+const AGENT_FOLDER = '/usr/lib/pacemaker-ts/agents/ocf/pacemaker';
+/** An agent that no release has. */
+const INSTALL_NEWCOMER = `cp ${AGENT_FOLDER}/Dummy ${AGENT_FOLDER}/Newcomer`;
+const NEWCOMER = '<primitive id="newcomer" class="ocf" provider="pacemaker" type="Newcomer"/>';
+
+async function assertNoWayBack(hosts: Hosts, host: string, oldPackage: string): Promise<void> {
+  const before = await readInstallation(hosts, host);
+  assert.match(
+    await hosts.execute(host, `! dpkg -i ${oldPackage} 2>&1`),
+    /lacks the agent ocf:pacemaker:Newcomer of newcomer/,
+  );
+  assert.equal(await readInstallation(hosts, host), before);
+}
+
 /** Without the properties that the DC sets, such as its version. */
 const readConfiguration = async (hosts: Hosts, host: string): Promise<string> =>
   (await hosts.execute(host, 'cibadmin -Q -o configuration')).replace(
@@ -179,6 +199,14 @@ testOnHosts(
     const readWebProcess = () => hosts.execute('node1', 'systemctl show -P InvocationID web');
     const webProcess = await readWebProcess();
     for (const host of hosts.names) await upgrade(host);
+
+    await hosts.executeOnAll(INSTALL_NEWCOMER);
+    await hosts.execute('node1', `cibadmin -C -o resources -X '${NEWCOMER}'`);
+    await settle(hosts, 'node1');
+    await assertNoWayBack(hosts, await cluster.findNodeOf('newcomer'), oldPackage);
+    await cluster.waitUntilOnline();
+    await hosts.execute('node1', `cibadmin -D -o resources -X '${NEWCOMER}'`);
+
     // This release writes all kinds of its files.
     await services.add('new', { host: 'node2' });
     await services.waitUntilActive('new');
@@ -248,24 +276,26 @@ testOnHosts('the installation is refused beside a third node that is too old, an
   assert.match(await cluster.readStatus(), new RegExp(`<current_dc [^>]*${PREVIOUS.version}`));
 
   // After the refusal, dpkg runs the installed postinst, which reloads pacemakerd. So the DC comes last: another node can succeed it.
-  const readInstallation = (host: string) =>
-    hosts.execute(host, 'dpkg -l pacemaker-ts; pacemakerd --features; systemctl is-active pacemaker');
   for (const host of [first, third, dc]) {
-    const before = await readInstallation(host);
+    const before = await readInstallation(hosts, host);
     const refusal = await hosts.execute(host, `! dpkg -i ${present} 2>&1`);
     assert.ok(
       refusal.includes(host === third ? `runs pacemaker-ts ${TOO_OLD.version}` : `runs on: ${third}.`),
       refusal,
     );
     assert.ok(refusal.includes(`Install ${PREVIOUS.version} on all nodes first`), refusal);
-    assert.equal(await readInstallation(host), before);
+    assert.equal(await readInstallation(hosts, host), before);
     await cluster.waitUntilOnline();
   }
 
   // An offline node is no obstacle, and a stopped one takes this release directly.
-  await hosts.execute(third, 'systemctl stop pacemaker');
+  await hosts.execute(third, `cibadmin -C -o resources -X '${NEWCOMER}' && systemctl stop pacemaker`);
   await upgradeHost(hosts, first, present);
-  await hosts.execute(third, `dpkg -i ${present} && systemctl start pacemaker`);
+  await hosts.execute(third, `dpkg -i ${present} && ${INSTALL_NEWCOMER}`);
+
+  // A stopped node judges the way back by its stored CIB.
+  await assertNoWayBack(hosts, third, previous);
+  await hosts.execute(third, 'systemctl start pacemaker');
   await cluster.waitUntilOnline();
   assert.deepEqual(hosts.readFencedHosts(), []);
 });
