@@ -136,6 +136,14 @@ const LINEAGES = [
     changedAt: 59,
     savedAt: 60,
   },
+  {
+    version: '0.9.0',
+    cluster: '95d2c26dc3936980',
+    term: 1799530254947,
+    writes: 45,
+    changedAt: 43,
+    savedAt: 44,
+  },
 ];
 
 for (const { version, cluster, term, writes, changedAt, savedAt = changedAt } of LINEAGES) {
@@ -179,6 +187,7 @@ for (const [version, server, isMain] of [
   ['0.6.0', { pid: 18886, startTime: '1686181', image: '7626752 140726851221520 991977472' }, true],
   ['0.7.0', { pid: 5444, startTime: '198928', image: '7626752 140733084058656 753586176' }, true],
   ['0.8.0', { pid: 4805, startTime: '72408', image: '7626752 140732704732960 575860736' }, true],
+  ['0.9.0', { pid: 23805, startTime: '65405', image: '94598157688832 140736704084496 94599338938368' }, true],
 ])
   test(
     `${version}: the processes of a service open`,

@@ -84,7 +84,7 @@ testOnHosts(
         await expectDelivery(site);
       });
 
-    await context.test('on the way back, by the steps of the changelog', async () => {
+    await context.test('when its failover is turned off, and on the way back', async () => {
       await site.query(SUBSCRIBER, 'ALTER SUBSCRIPTION orders DISABLE');
       await waitForSlots(site, (await site.expectWhole())[0], "slot_name = 'orders' AND active", 0);
       await site.query(SUBSCRIBER, 'ALTER SUBSCRIPTION orders SET (failover = false)');

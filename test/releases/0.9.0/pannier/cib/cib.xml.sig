@@ -1,0 +1,1 @@
+91dfab8e96314a22e0993ad26e3bdbaf
