@@ -10,7 +10,7 @@ import { admitCommand, admitToolWrite } from '../cib/admit.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes } from '../cib/list-ids.ts';
 import { runTool, waitIfRequested } from '../cib/tool.ts';
-import type { Command, Level } from '../session/command.ts';
+import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';
 import { deleteTransientAttributes, setTransientAttribute } from './transient-attributes.ts';
@@ -68,15 +68,25 @@ const setNodeAttribute = (
     ),
   }));
 
-const createMaintenanceCommand = (value: 'true' | 'false', summary: string): Command => ({
-  usage: SELECTION_USAGE,
-  summary,
-  hasPlan: true,
-  disturbsProcedures: true,
-  run: (session, { words }) =>
-    changeNodes(session, words.slice(1), nodes => setNodeAttribute(session, nodes, 'maintenance', value)),
-  complete: completeSelection,
-});
+const setMaintenance = (
+  session: Session,
+  selection: readonly string[],
+  { isOn }: { readonly isOn: boolean },
+): Promise<boolean> =>
+  changeNodes(session, selection, nodes => setNodeAttribute(session, nodes, 'maintenance', String(isOn)));
+
+const SWITCH_WORDS = ['on', 'off'];
+
+/** Takes `on` or `off` from the end of the operands. Without either, the switch is on. */
+function splitSwitch(operands: readonly string[]): {
+  readonly selection: readonly string[];
+  readonly isOn: boolean;
+} {
+  const position = operands.findLastIndex(word => !word.startsWith('-'));
+  const word = operands[position] ?? '';
+  if (!SWITCH_WORDS.includes(word)) return { selection: operands, isOn: true };
+  return { selection: operands.toSpliced(position, 1), isOn: word === 'on' };
+}
 
 const NEEDS_CLUSTER =
   'the command acts on the running cluster, but the shell uses a shadow CIB or a CIB file';
@@ -98,22 +108,28 @@ export const NODE_LEVEL: Level = {
       complete: listNodes,
     },
     standby: {
-      usage: `${SELECTION_USAGE} [reboot | forever]`,
+      usage: `${SELECTION_USAGE} [on | off] [reboot | forever]`,
       summary: 'put nodes into standby: all resources are moved to other nodes or stopped',
       hasPlan: true,
       disturbsProcedures: true,
-      help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster.`,
+      help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster. "off" is the same as "node online".`,
       run: (session, { words }) => {
         const operands = words.slice(1);
         const lifetime = operands.findLast(word => STANDBY_LIFETIMES.includes(word)) ?? 'forever';
-        const selection = operands.filter(word => !STANDBY_LIFETIMES.includes(word));
+        const { selection, isOn } = splitSwitch(operands.filter(word => !STANDBY_LIFETIMES.includes(word)));
+        if (!isOn) return changeNodes(session, selection, nodes => endStandby(session, nodes));
+
         return changeNodes(session, selection, nodes =>
           lifetime === 'reboot'
             ? beginTransientStandby(session, nodes)
             : setNodeAttribute(session, nodes, 'standby', 'on'),
         );
       },
-      complete: async session => [...STANDBY_LIFETIMES, ...(await completeSelection(session))],
+      complete: async session => [
+        ...SWITCH_WORDS,
+        ...STANDBY_LIFETIMES,
+        ...(await completeSelection(session)),
+      ],
     },
     online: {
       usage: SELECTION_USAGE,
@@ -123,11 +139,26 @@ export const NODE_LEVEL: Level = {
       run: (session, { words }) => changeNodes(session, words.slice(1), nodes => endStandby(session, nodes)),
       complete: completeSelection,
     },
-    maintenance: createMaintenanceCommand(
-      'true',
-      'put nodes into maintenance: their resources are not started, stopped or monitored',
-    ),
-    ready: createMaintenanceCommand('false', 'end the maintenance of nodes'),
+    maintenance: {
+      usage: `${SELECTION_USAGE} [on | off]`,
+      summary: 'put nodes into maintenance: their resources are not started, stopped or monitored',
+      hasPlan: true,
+      disturbsProcedures: true,
+      help: '"off" is the same as "node ready".',
+      run: (session, { words }) => {
+        const { selection, isOn } = splitSwitch(words.slice(1));
+        return setMaintenance(session, selection, { isOn });
+      },
+      complete: async session => [...SWITCH_WORDS, ...(await completeSelection(session))],
+    },
+    ready: {
+      usage: SELECTION_USAGE,
+      summary: 'end the maintenance of nodes',
+      hasPlan: true,
+      disturbsProcedures: true,
+      run: (session, { words }) => setMaintenance(session, words.slice(1), { isOn: false }),
+      complete: completeSelection,
+    },
     fence: {
       usage: 'NODE',
       summary: 'fence a node: its fence device reboots it',
