@@ -58,6 +58,16 @@ test('a reload needs the same key on all members, unless it is forced', async ()
   assert.equal(await reload({ peer: { key: 'digest 2' }, isForced: true }), undefined);
 });
 
+for (const [title, lines, key, isRefused] of [
+  ['no crypto lines, and another key', '', 'digest 2', true],
+  ['no crypto lines, and no key', '', 'missing /etc/corosync/authkey', false],
+  ['encryption turned off, and another key', 'secauth: off\n', 'digest 2', false],
+] as const)
+  test(`a reload is ${isRefused ? 'refused' : 'accepted'} beside a member with ${title}`, async () => {
+    const configuration = formatConfiguration().replace(/(?:crypto_.*\n)+/, lines);
+    assert.equal(/different keys/.test((await reload({ peer: { configuration, key } })) ?? ''), isRefused);
+  });
+
 test('a host that does not answer prevents a reload only if it is a member', async () => {
   assert.match(await reload({ peer: null }), /node2 does not answer/);
   assert.equal(await reload({ peer: null, members: [1] }), undefined);

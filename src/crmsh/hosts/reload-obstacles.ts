@@ -12,7 +12,7 @@ import type { Session } from '../session/session.ts';
 import { findClusterHosts, readCorosyncConfiguration } from './cluster-hosts.ts';
 import { LOCAL_HOST } from './operations.ts';
 import { readScript } from './scripts/script-files.ts';
-import { usesKeyFile } from './separation.ts';
+import { mayUseKeyFile, needsKeyFile } from './separation.ts';
 
 const PROBES = { ...TIME_PROBES, key: probeText(readScript('corosync-key')) };
 
@@ -36,8 +36,11 @@ export async function findReloadObstacle(session: Session): Promise<string | und
 
 /** A node with another key loses its connection to the others, and is fenced. */
 function findOtherKey(members: readonly Member[]): string | undefined {
-  const users = members.filter(({ facts }) => usesKeyFile(parseDocument(facts.configuration)));
   const readDigest = ({ facts }: Member): string | undefined => /^digest (.*)/m.exec(facts.key)?.[1];
+  const users = members.filter(member => {
+    const file = parseDocument(member.facts.configuration);
+    return readDigest(member) === undefined ? needsKeyFile(file) : mayUseKeyFile(file);
+  });
 
   const [first] = users;
   const other = first && users.find(member => readDigest(member) !== readDigest(first));

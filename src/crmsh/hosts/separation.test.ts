@@ -62,6 +62,13 @@ for (const [title, outputs, expected] of [
     for (const { text } of causes) assert.match(text, expected);
   });
 
+test('different keys are the cause also if the file has no crypto lines', async () => {
+  const cluster = separate({ key: 'digest 2', edit: [/.*crypto_.*\n/g, ''] });
+  for (const [path, text] of cluster.files) cluster.files.set(path, text.replace(/.*crypto_.*\n/g, ''));
+  const { errors } = await createModelShell(cluster).crm('cluster start');
+  assert.match(errors, /different keys/);
+});
+
 test('a start with a loopback address fails early, and blames no firewall', async () => {
   let pauses = 0;
   const { status, errors } = await createModelShell(separate(LOOPBACK), { onWait: () => pauses++ }).crm(

@@ -113,13 +113,22 @@ const resolve = ({ facts }: Peer, word: string): readonly string[] | undefined =
         ?.slice(1)
     : [normalizeAddress(word)];
 
-const isEncrypted = ({ document }: Pick<Peer, 'document'>): boolean =>
-  ['crypto_cipher', 'crypto_hash', 'secauth'].some(
-    key => !/^(?:none|off)$/.test(findValue(document, `totem.${key}`) ?? 'none'),
-  );
+/** Without any setting, Corosync 3.2 encrypts unless its build allows plain traffic, and earlier releases do not. */
+function readKeyUse({ document }: Pick<Peer, 'document'>): 'certain' | 'possible' | 'none' {
+  const read = (key: string) => findValue(document, `totem.${key}`);
+  if (read('key') !== undefined) return 'none';
 
-export const usesKeyFile = (peer: Pick<Peer, 'document'>): boolean =>
-  isEncrypted(peer) && findValue(peer.document, 'totem.key') === undefined;
+  const [cipher, hash, secauth] = ['crypto_cipher', 'crypto_hash', 'secauth'].map(read);
+  const isOn = (value: string | undefined) => value !== undefined && value !== 'none' && value !== 'off';
+  if ([cipher, hash, secauth].some(isOn)) return 'certain';
+  return secauth === 'off' || (cipher === 'none' && hash === 'none') ? 'none' : 'possible';
+}
+
+/** Whether Corosync cannot start without its key file. */
+export const needsKeyFile = (peer: Pick<Peer, 'document'>): boolean => readKeyUse(peer) === 'certain';
+
+/** Whether an existing key file must be the same on all nodes. */
+export const mayUseKeyFile = (peer: Pick<Peer, 'document'>): boolean => readKeyUse(peer) !== 'none';
 
 /** The causes that need no comparison with another host. */
 function findOwnCauses(peer: Peer, nodeCount: number): readonly Cause[] {
@@ -142,7 +151,7 @@ function findOwnCauses(peer: Peer, nodeCount: number): readonly Cause[] {
       },
     ];
   if (!facts.units.stoppedUnits.includes('corosync')) return [];
-  const [missing] = usesKeyFile(peer) ? listValues(facts.key, 'missing') : [];
+  const [missing] = needsKeyFile(peer) ? listValues(facts.key, 'missing') : [];
   return [
     missing === undefined
       ? {
@@ -215,7 +224,9 @@ function comparePeers(peer: Peer, other: Peer): Cause | undefined {
       kind: 'files',
       text: `${pair}: their corosync.conf differs in ${differing.join(', ')}; see "crm corosync diff"`,
     };
-  const keys = usesKeyFile(peer) ? [peer, other].flatMap(({ facts }) => listValues(facts.key, 'digest')) : [];
+  const keys = mayUseKeyFile(peer)
+    ? [peer, other].flatMap(({ facts }) => listValues(facts.key, 'digest'))
+    : [];
   if (new Set(keys).size > 1)
     return {
       kind: 'key',
@@ -239,7 +250,7 @@ function blameNetwork(peer: Peer, other: Peer): Cause | undefined {
       text: `${pair}, not even with ping: the network between them is down, or ${firewall}`,
     };
   const stale = [peer, other].find(
-    ({ facts }) => usesKeyFile(peer) && listValues(facts.key, 'changed').length > 0,
+    ({ facts }) => mayUseKeyFile(peer) && listValues(facts.key, 'changed').length > 0,
   );
   return stale === undefined
     ? { kind: 'network', text: `${pair}, although their settings agree: ${firewall}` }
