@@ -49,6 +49,9 @@ export function parseZonedTime(text: string, now: ZonedTime = EPOCH): ZonedTime 
 const localDayOf = ({ time, zoneOffset }: ZonedTime): number =>
   Math.floor((secondsOf(time) + zoneOffset * 60) / SECONDS_PER_DAY);
 
+/** Pacemaker reads any leading number as a year, and so takes the lifetime `5` or the mistyped week `2006-W01` for a date. */
+const isYear = (text: string): boolean => /^\d{4}$/.test(text) && Number(text) > 0;
+
 /** Returns the number of days since 1970-01-01. */
 function parseDay(text: string): number | undefined {
   const calendar = /^(\d{1,4})-(\d+)-(\d+)/.exec(text);
@@ -66,6 +69,7 @@ function parseDay(text: string): number | undefined {
     if (year === 0 || number < 1 || number > weeks || day < 1 || day > 7) return undefined;
     return mondayOfWeekOne(year) + (number - 1) * 7 + day - 1;
   }
+  if (isYear(text)) return dayNumber(Number(text), 1, 1);
   const basic = /^(\d{4})(\d\d)(\d\d?)/.exec(text);
   return basic === null ? undefined : parseMonthDay(basic);
 }

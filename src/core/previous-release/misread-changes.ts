@@ -33,13 +33,34 @@ function mapNewAgents(cib: XmlElement): ReadonlyMap<string, string> {
   return agents;
 }
 
-/** Only an addition counts: a removal takes the cause of the mistake away. */
-export function listMisreadChanges(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
+function listNewAgents(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
   const formerAgents = mapNewAgents(before);
   return [...mapNewAgents(after)]
     .filter(([id, agent]) => formerAgents.get(id) !== agent)
     .map(([id, agent]) => ({ object: id, mistake: `lacks the agent ocf:pacemaker:${agent}` }));
 }
+
+const DATE_ATTRIBUTES = ['start', 'end', 'interval-origin'];
+const YEAR_ALONE = /^\s*\d{4}(?:[T\s]|$)/;
+
+/** Returns the ids of the elements whose date is only a year. A DC of 0.9.0 takes a rule with such a date for false. */
+const listYearDates = (cib: XmlElement): readonly string[] =>
+  [...walk(child(cib, 'configuration') ?? cib)]
+    .filter(part => DATE_ATTRIBUTES.some(name => YEAR_ALONE.test(attribute(part, name) ?? '')))
+    .map(part => idOf(part) ?? '');
+
+function listNewYearDates(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
+  const formerIds = listYearDates(before);
+  return listYearDates(after)
+    .filter(id => !formerIds.includes(id))
+    .map(id => ({ object: id, mistake: 'cannot read a year alone as a date' }));
+}
+
+/** Only an addition counts: a removal takes the cause of the mistake away. */
+export const listMisreadChanges = (before: XmlElement, after: XmlElement): readonly MisreadChange[] => [
+  ...listNewAgents(before, after),
+  ...listNewYearDates(before, after),
+];
 
 /** A node of Pacemaker has no incarnation. */
 function hasPreviousRelease(nodeState: XmlElement): boolean {

@@ -60,3 +60,10 @@ test('a removal and another change are accepted beside the release before', () =
   assert.deepEqual(listRefusals(cached, mixed), []);
   assert.deepEqual(listRefusals(cached, load(cached, `${CACHE}${define('web')}`)), []);
 });
+
+test('a year alone as a date is refused beside the release before, and a whole date is not', () => {
+  const mixed = load(withNodeState(PREVIOUS), define('web'));
+  const withDate = (date: string) => load(mixed, `location later web rule 10: date gt ${date}`);
+  assert.match(listRefusals(mixed, withDate('2030')).join(), /the release on a cannot read a year alone/);
+  assert.deepEqual(listRefusals(mixed, withDate('2030-01-01')), []);
+});
