@@ -85,5 +85,4 @@ export const RELEASE_DIFFERENCES: Readonly<Record<string, string>> = {
   'The warnings of an undo':
     'An undo is checked like any other change. The release before prints no warning.',
   'The option that answers a question': 'The message names `--yes`. The release before names `--force`.',
-  'The cause of a stop': 'A plan names the cause of a stop in the place of "node availability".',
 };

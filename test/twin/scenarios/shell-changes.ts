@@ -116,12 +116,6 @@ export const scenarios: readonly Scenario[] = Object.entries(CHANGES).map(([name
 
 export const accepted: readonly AcceptedDifference[] = [
   {
-    row: 'The cause of a stop',
-    step: /^shell-(?:refuses-other-token\/1|undoes-new-member\/2)$/,
-    fact: /^command 0 output$/,
-    ours: /^This would happen:\n {2}\* address stops on node1 \(address is being deleted\)\nActions:\n {2}stop address on node1\nInterrupted:/m,
-  },
-  {
     row: 'The warnings of an undo',
     step: /^shell-undoes-deletion\/2$/,
     fact: /^command 0 errors$/,
