@@ -110,7 +110,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/core/crm-language', 'own-application keepalived-guide git'],
   ['src/core/report src/tools src/client', 'two-nodes-manual secrets remote-tools'],
   [
-    'src/postgresql src/core/postgresql agents/ocf/pacemaker/PostgreSQL agents/lib/postgresql-resident.sh',
+    'src/postgresql src/core/postgresql agents/ocf/pacemaker/PostgreSQL agents/lib/resident.sh',
     'postgresql-restart postgresql-resident postgresql-upgrade postgresql-wrong-clone',
   ],
   [

@@ -1,10 +1,11 @@
 /** One summary for each service: the lines of `crm service list`, and the answer of the API. */
 
+import { parseState } from '../core/cib/copy-attributes.ts';
 import { listServiceParts, type ServiceParts } from '../core/cib/service-parts.ts';
 import { listLeaves } from '../core/health/copies.ts';
 import { isCopy } from '../core/health/postgresql.ts';
 import type { ServiceState } from '../core/health/service-states.ts';
-import { nameAttributes, parseState } from '../core/postgresql/attributes.ts';
+import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { getDisplayId } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import type { Places } from './places.ts';

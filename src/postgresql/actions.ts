@@ -1,6 +1,7 @@
 /** The actions of the agent. Each returns an exit status of OCF, or throws the reason of its failure. */
 
 import { uptime } from 'node:os';
+import { attempt } from '../agents/action.ts';
 import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { formatState, SCORES } from '../core/postgresql/attributes.ts';
@@ -23,7 +24,7 @@ import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
 import { deleteRole } from './hand-start.ts';
 import { rememberWalFolder } from './layout.ts';
-import { attempt, log, logDecision } from './log.ts';
+import { log, logDecision } from './log.ts';
 import { addAccepted, findManualWork, noticeNewData } from './manual-work.ts';
 import { disownRestart, noticeOutsideRun } from './outside-run.ts';
 import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';

@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { attempt } from '../agents/action.ts';
 import { describeError } from '../core/base/failure.ts';
 import type { HistoryFile, Report } from '../core/postgresql/decision.ts';
 import { findRestoreCommand, runArchiveCommand } from './archive-commands.ts';
@@ -22,7 +23,7 @@ import {
 } from './data-folder.ts';
 import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
-import { attempt, log } from './log.ts';
+import { log } from './log.ts';
 import { readConfigured } from './programs.ts';
 import { startServer, stopServer } from './server.ts';
 

@@ -1,6 +1,5 @@
 /** The agent writes its decisions to the log of the server, between the lines that they cause. */
 import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
-import { describeError } from '../core/base/failure.ts';
 import { hideForDisplay } from '../core/model/secrets.ts';
 import type { Context } from './context.ts';
 import type { Instance } from './instance.ts';
@@ -38,13 +37,4 @@ export function logDecision({ instance, run }: Context, topic: string, text: str
   if (logged?.[topic] === text) return;
   log(instance, `${topic}: ${text}`);
   run.update({ logged: { ...logged, [topic]: text } });
-}
-
-/** Runs work whose failure is no failure of the action. */
-export async function attempt(work: () => unknown): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    process.stderr.write(`${describeError(error)}\n`);
-  }
 }

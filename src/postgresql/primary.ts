@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../agents/action.ts';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { COMMITS_WAIT, formatState, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
@@ -24,7 +25,7 @@ import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
 import type { Instance } from './instance.ts';
 import { findNewestKept } from './kept-folders.ts';
-import { attempt, log, logDecision } from './log.ts';
+import { log, logDecision } from './log.ts';
 import { claimTimeline } from './outside-run.ts';
 import { findOwnAddress } from './own-address.ts';
 import { endRecovery } from './promotion.ts';

@@ -1,10 +1,11 @@
+import { attempt } from '../agents/action.ts';
 import { NEXT_STAMP_PREFIX } from '../core/postgresql/position.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import type { Context } from './context.ts';
 import { readControl } from './data-folder.ts';
 import { borrowTimelines, endBorrowing } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
-import { attempt, log } from './log.ts';
+import { log } from './log.ts';
 import { addAccepted, createStamp } from './manual-work.ts';
 import { runProgram } from './programs.ts';
 import { query, readRows, readServerFacts } from './queries.ts';

@@ -11,6 +11,7 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { killAll } from '../system/kill-all.ts';
 import {
   listProcesses,
   type ProcessEntry,
@@ -211,14 +212,6 @@ export async function stopServer(instance: Instance, patienceMs: number): Promis
 
 export const killServer = (instance: Instance, patienceMs?: number): Promise<void> =>
   killAll(() => listServerProcesses(instance), patienceMs);
-
-/** By default, the timeout of the action limits the wait for a process that hangs in the kernel. */
-export async function killAll(
-  list: () => readonly ProcessEntry[],
-  patienceMs = Number.POSITIVE_INFINITY,
-): Promise<void> {
-  await waitUntil(() => list().map(({ pid }) => sendSignal(pid, 'SIGKILL')).length === 0, patienceMs);
-}
 
 /** For a program that is no action of the agent, and so has no run folder. */
 export function isStartedByAgent(instance: Instance): boolean {

@@ -9,10 +9,10 @@ import {
   startPrimary,
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
+import { ClusterSilence } from '../agents/cluster-link.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { SCORES } from '../core/postgresql/attributes.ts';
 import { ACTIONS } from './actions.ts';
-import { ClusterSilence } from './cluster.ts';
 import { findPostmaster } from './server.ts';
 import { isHung, recordSilence } from './silence.ts';
 

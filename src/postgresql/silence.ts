@@ -1,6 +1,6 @@
 /** Decides when a server hangs: it has neither answered nor refused a connection for a minute, or stalled-wal.ts has failed it. */
 import { uptime } from 'node:os';
-import { ClusterSilence } from './cluster.ts';
+import { ClusterSilence } from '../agents/cluster-link.ts';
 import type { Context } from './context.ts';
 import { hasFullQueue } from './direct-query.ts';
 import { ProgramTimeout } from './programs.ts';

@@ -6,11 +6,13 @@
  * 3. The logical slots wait for a standby before commits do. So no consumer has a change that the successor lacks.
  * 4. The slot of a standby that does not stream is empty: it holds back no WAL, no VACUUM and no consumer.
  */
+
+import { attempt } from '../agents/action.ts';
 import type { Report, SlotOffer } from '../core/postgresql/decision.ts';
 import type { HeldSlot } from '../core/postgresql/logical-slots.ts';
 import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
-import { attempt, logDecision } from './log.ts';
+import { logDecision } from './log.ts';
 import { formatSlotDeletion, nameStandbySlot, query, type ServerFacts } from './queries.ts';
 import { reloadServer } from './server.ts';
 import { parseStandbyNames, writeSettings } from './settings.ts';

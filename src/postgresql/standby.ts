@@ -1,6 +1,7 @@
 /** Lets a copy follow the primary, and publishes whether it can take over. */
 
 import { uptime } from 'node:os';
+import { attempt } from '../agents/action.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatState, NO_SERVER, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
@@ -24,7 +25,7 @@ import { MEGABYTE } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
 import { findNewestKept } from './kept-folders.ts';
-import { attempt, logDecision } from './log.ts';
+import { logDecision } from './log.ts';
 import { protectOutsideCommits } from './outside-run.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark, reportWithoutServer, withManualWork } from './reports.ts';

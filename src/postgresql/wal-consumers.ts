@@ -1,5 +1,6 @@
 /** Watches over the archive and the logical slots, which a change of the primary can leave without WAL. */
 import { statSync } from 'node:fs';
+import { attempt } from '../agents/action.ts';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive } from '../core/postgresql/archive.ts';
 import type { PlacedReport, Report, View } from '../core/postgresql/decision.ts';
@@ -21,7 +22,7 @@ import {
 } from './data-folder.ts';
 import { findRivalTimeline } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
-import { attempt, log } from './log.ts';
+import { log } from './log.ts';
 import { type IdleSlot, isCopySlot, type ServerFacts } from './queries.ts';
 import { listSupersededSlots } from './slot-copies.ts';
 import { listHeldSlots } from './slot-offer.ts';

@@ -21,7 +21,7 @@ const OF_ALL = [
   `/usr/sbin/{${TOOLS},fence_{legacy,watchdog}} /usr/bin/crm`,
   `${OWN}/bin/{${TOOLS},crm,launch,may-execute-memory,run-in-pacemakerd}`,
   `${OWN}/dist/{,program/}{${TOOLS},crm,database-setup,inspect-host,postgresql-agent}.cjs`,
-  `${OWN}/agents/{ocf/pacemaker/${AGENTS},fence/fence_{legacy,watchdog},lib/{agent,postgresql-resident}.sh}`,
+  `${OWN}/agents/{ocf/pacemaker/${AGENTS},fence/fence_{legacy,watchdog},lib/{agent,resident,resident-request}.sh}`,
   `${OWN}/scripts/{daemon-options,daemon-signals.cjs,ignore-hangup.cjs,link-shell,node-options,selinux-module}`,
   `${OWN}/{alerts/${ALERTS},sbom.cdx.json,selinux/pacemaker-ts.cil,node_modules/node/bin/node}`,
   `${UNITS}/pacemaker-{check.service,check.timer,first-check.timer}`,

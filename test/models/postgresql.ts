@@ -26,6 +26,7 @@ import {
   parseHistory,
 } from '../../src/core/postgresql/position.ts';
 import { type DatabaseRecord, formatRecord } from '../../src/core/postgresql/record.ts';
+import { search } from './search.ts';
 
 export const RULES = {
   planPromotion,
@@ -435,15 +436,6 @@ function encode(state: State): string {
   return key;
 }
 
-interface Trace {
-  readonly label: string;
-  readonly before: Trace | undefined;
-}
-
-const listLabels = (trace: Trace | undefined): string[] =>
-  trace === undefined ? [] : [...listLabels(trace.before), trace.label];
-
-/** Searches breadth first, so a violation has its shortest trace. */
 export function explore(
   bounds: Bounds,
   rules: Rules = RULES,
@@ -461,18 +453,5 @@ export function explore(
     promotions: 0,
     isRestored: false,
   };
-  const seen = new Set([encode(first)]);
-  let level: (readonly [State, Trace | undefined])[] = [[first, undefined]];
-  while (level.length > 0) {
-    const states = level;
-    level = [];
-    for (const [state, before] of states)
-      for (const [label, next] of listMoves(state, rules, bounds)) {
-        if (typeof next === 'string' && !sought.test(next)) continue;
-        if (typeof next === 'string')
-          return { states: seen.size, violation: next, trace: listLabels({ label, before }).join('\n') };
-        if (next !== state && seen.size < seen.add(encode(next)).size) level.push([next, { label, before }]);
-      }
-  }
-  return { states: seen.size };
+  return search(first, { listMoves: state => listMoves(state, rules, bounds), encode, sought });
 }

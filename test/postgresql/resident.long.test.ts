@@ -1,4 +1,4 @@
-/** The invariants of src/postgresql/resident.ts, with the agent's real scripts. */
+/** The invariants of src/agents/resident.ts, with the agent's real scripts. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { endResident, listResidentProcesses, startResident } from '../../src/agents/resident.ts';
 import { runAgent } from '../../src/postgresql/agent.ts';
-import { endResident, listResidentProcesses, startResident } from '../../src/postgresql/resident.ts';
 import { readProcess, sendSignal } from '../../src/system/process-table.ts';
 import { waitUntil } from '../../src/system/wait-until.ts';
 
@@ -57,7 +57,7 @@ class Installation {
 
   async start(): Promise<this> {
     this.write('variables', 'export OCF_RESKEY_CRM_meta_interval=60000 OCF_RESKEY_status=1');
-    startResident(this.runFolder, this.root);
+    startResident(this.runFolder, { program: 'postgresql-agent', root: this.root });
     assert.equal(await this.monitor(), 0);
     return this;
   }
@@ -217,7 +217,7 @@ test('an action spares a later session with the id of the resident', ON_LINUX, a
 test('the resident ends when no monitor comes', ON_LINUX, async context => {
   const host = new Installation(context);
   host.write('variables', `export OCF_RESKEY_CRM_meta_interval=2000 HASTE=1; touch ${host.root}/begun`);
-  startResident(host.runFolder, host.root);
+  startResident(host.runFolder, { program: 'postgresql-agent', root: host.root });
   await expectSoon(() => existsSync(join(host.root, 'begun')));
   await host.expectEnd();
 });

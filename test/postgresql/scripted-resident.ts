@@ -1,6 +1,6 @@
 /** A resident whose monitor follows the parameters `status`, `settles`, `reason` and `program`. */
 import { spawnSync } from 'node:child_process';
-import { serveMonitors } from '../../src/postgresql/resident.ts';
+import { serveMonitors } from '../../src/agents/resident.ts';
 
 const { setTimeout } = globalThis;
 if (process.env.HASTE)

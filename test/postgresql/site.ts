@@ -16,11 +16,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { performCall } from '../../src/core/cib/perform-call.ts';
 import { sectionOf } from '../../src/core/cib/sections.ts';
-import type { ClientReply, ClientRequest } from '../../src/core/messages/client.ts';
 import { createRecordWrite, listRecordedNodes, readRecord } from '../../src/core/postgresql/record.ts';
-import { element, type XmlElement } from '../../src/core/xml/element.ts';
 import { awaitAs, findAccount, isRoot } from '../../src/postgresql/account.ts';
 import { runAction } from '../../src/postgresql/agent.ts';
 import { listFolder, readText } from '../../src/postgresql/files.ts';
@@ -28,8 +25,10 @@ import { findInstance, type Instance } from '../../src/postgresql/instance.ts';
 import { listKept } from '../../src/postgresql/kept-folders.ts';
 import { runProgram } from '../../src/postgresql/programs.ts';
 import { PSQL } from '../../src/postgresql/queries.ts';
-import { killAll, listServerProcesses } from '../../src/postgresql/server.ts';
+import { listServerProcesses } from '../../src/postgresql/server.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
+import { killAll } from '../../src/system/kill-all.ts';
+import { AgentCluster } from '../support/clusters/agent-cluster.ts';
 
 const BINDIR =
   process.env.POSTGRESQL_BINDIR ?? `/usr/lib/postgresql/${listFolder('/usr/lib/postgresql').at(-1)}/bin`;
@@ -178,27 +177,15 @@ export class Host {
   }
 }
 
-export class Site {
+export class Site extends AgentCluster<Host> {
   readonly folder = mkdtempSync(join(tmpdir(), 'pg-'));
-  readonly hosts: Host[] = [];
-  cib: XmlElement;
   /** Further lines for the postgresql.conf of each host. */
   settings = '';
   isStrict = false;
-  areWritesProvisional = false;
 
   constructor(names: readonly string[]) {
+    super(names);
     chmodSync(this.folder, 0o755);
-    const nodes = element(
-      'nodes',
-      {},
-      names.map(name => element('node', { id: name, uname: name })),
-    );
-    const sections = [element('crm_config'), nodes, element('resources'), element('constraints')];
-    this.cib = element('cib', { epoch: 1, num_updates: 0, admin_epoch: 0 }, [
-      element('configuration', {}, sections),
-      element('status'),
-    ]);
   }
 
   /** The primary and the standby of the record. */
@@ -213,24 +200,6 @@ export class Site {
     const { system, generation } = readRecord(properties, 'db') ?? assert.fail('no record');
     const record = { system, generation: generation + 1, primary: host.name };
     this.answer(host, { kind: 'cib', ...createRecordWrite(properties, 'db', record) });
-  }
-
-  answer(host: Host, request: ClientRequest): ClientReply {
-    if (request.kind === 'cib') {
-      const outcome = performCall(this.cib, request, { validate: () => [] });
-      if (outcome.ok) this.cib = outcome.cib;
-      return this.areWritesProvisional && request.operation !== 'query'
-        ? { ok: true, provisional: 'no quorum' }
-        : outcome;
-    }
-    if (request.kind !== 'attribute') return { ok: true, output: element('controller', { quorate: true }) };
-    const { operation, name = '', value = '' } = request;
-    if (operation === 'update') host.attributes.set(name, value);
-    if (operation === 'delete') host.attributes.delete(name);
-    const values = this.hosts.flatMap(other =>
-      [...other.attributes].map(([name, value]) => element('attribute', { name, value, host: other.name })),
-    );
-    return { ok: true, output: element('attributes', {}, values) };
   }
 
   /** Runs the monitors of the started hosts, none of which may fail. */

@@ -21,6 +21,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/transition',
   ],
   'core/postgresql': ['core/base', 'core/xml', 'core/cib'],
+  'core/redis': ['core/base', 'core/xml', 'core/cib'],
   'core/cluster': ['core/base', 'core/model'],
   'core/corosync': ['core/base', 'core/model', 'core/cluster'],
   'core/injection': [
@@ -117,6 +118,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/transition',
     'core/corosync',
     'core/postgresql',
+    'core/redis',
     'core/events',
     // Only the pure rules by which the fencer selects devices.
     'core/daemons',
@@ -158,9 +160,10 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   client: ['core/*', 'system', 'planning'],
   host: ['core/*', 'system'],
   sim: ['core/*', 'client'],
-  postgresql: ['core/*', 'system', 'client'],
-  databases: ['core/*', 'system', 'postgresql'],
-  tools: ['core/*', 'system', 'client', 'host', 'postgresql', 'databases'],
+  agents: ['core/*', 'system', 'client'],
+  postgresql: ['core/*', 'system', 'client', 'agents'],
+  databases: ['core/*', 'system', 'client', 'agents', 'postgresql'],
+  tools: ['core/*', 'system', 'client', 'host', 'agents', 'postgresql', 'databases'],
   observation: ['core/*', 'system', 'planning'],
   'node-check': ['core/*', 'system', 'planning', 'tools', 'observation'],
   crmsh: [

@@ -1,4 +1,5 @@
 /** The states that the agent for PostgreSQL publishes as node attributes. */
+import { parseState } from '../cib/copy-attributes.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import {
@@ -11,7 +12,6 @@ import {
   NO_PASSWORD,
   NO_SERVER,
   nameAttributes,
-  parseState,
   WAL_STALLED,
 } from '../postgresql/attributes.ts';
 import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';

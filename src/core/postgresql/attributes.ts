@@ -2,13 +2,12 @@
  * The node attributes that the agent for PostgreSQL writes. Their values are a released format: the nodes of other releases read the
  * conditions and the phrases that this file declares. All other words in the details are free.
  */
+import { joinState, nameCopyAttributes, parseState } from '../cib/copy-attributes.ts';
 
 export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
 
 export const nameAttributes = (resource: string) => ({
-  score: `master-${resource}`,
-  /** The state for people: a `Condition`, and after a colon its details. */
-  state: `${resource}-state`,
+  ...nameCopyAttributes(resource),
   /** The newest folder that a repair has kept. */
   kept: `${resource}-kept`,
   /** The archive is `forked`, or has a hole that is `pending` or `lost`. The details follow a colon. */
@@ -21,8 +20,6 @@ export const nameAttributes = (resource: string) => ({
   refusedSettings: `${resource}-refused-settings`,
   /** The limit of a server whose connections have been used up for a minute. */
   connections: `${resource}-used-up-connections`,
-  /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
-  report: `${resource}-report`,
 });
 
 /** Scores only guide the scheduler. The action `promote` decides again. */
@@ -82,13 +79,7 @@ export const LACKS_COMMITS = 'lacks commits that were confirmed on';
 export const findNewerCopy = (details: string): string | undefined =>
   details.split(` ${LACKS_COMMITS} `)[1]?.replace(NO_SERVER, '');
 
-export const formatState = (condition: Condition, details?: string): string =>
-  details ? `${condition}: ${details}` : condition;
-
-export function parseState(text: string): { readonly condition: string; readonly details: string } {
-  const [condition = '', ...details] = text.split(': ');
-  return { condition, details: details.join(': ') };
-}
+export const formatState: (condition: Condition, details?: string) => string = joinState;
 
 /** Whether a state is that of a standby which is connected to its primary. */
 export function isStreaming(state: string): boolean {

@@ -1,5 +1,5 @@
 /** The logical slots of a primary, as its node attribute lists them: `held: audit, orders (copies on: node2 node3)`. */
-import { parseState } from './attributes.ts';
+import { parseState } from '../cib/copy-attributes.ts';
 
 export interface HeldSlot {
   readonly name: string;

@@ -2,9 +2,10 @@
 
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { parseState } from '../../core/cib/copy-attributes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
-import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
+import { nameAttributes } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';

@@ -1,4 +1,4 @@
-# postgresql-resident.sh LAUNCHER - the session of the process that stays between the monitors of a database: see src/postgresql/resident.ts.
+# resident.sh LAUNCHER PROGRAM - the session of the process that stays between the monitors of a database: see src/agents/resident.ts.
 # It works in the folder with the pipe "request".
 
 # A monitor holds the pipe open from its request to the word "end". Fails if the monitor is killed or gives up before.
@@ -13,6 +13,6 @@ pass_request() {
     while pass_request <request; do :; done
     kill -s KILL 0
 } | {
-    cd / && "$1" postgresql-agent resident
+    cd / && "$1" "$2" resident
     kill -s KILL 0
 }

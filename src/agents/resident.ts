@@ -6,19 +6,28 @@
  * 1. Its absence is no failure. If it is missing, does not begin within a second, ends without a result or is of another
  *    installation, the script runs the monitor in a process of its own.
  * 2. Two never decide at once. Each action in a process of its own first kills the resident and its programs, and waits for their end.
- * 3. Its work ends with the monitor that has requested it, also at a timeout: see agents/lib/postgresql-resident.sh.
+ * 3. Its work ends with the monitor that has requested it, also at a timeout: see agents/lib/resident.sh.
  * 4. Between monitors it has no connection, and does nothing. Each monitor has the variables of its script, and reads all facts again.
  * 5. It ends after a monitor that leaves work, when no monitor comes, and after `MAX_MONITORS`.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { closeSync, constants, mkdirSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../client/open.ts';
 import { waitAtMost } from '../system/blocking-queue.ts';
+import { killAll } from '../system/kill-all.ts';
 import { listProcesses, type ProcessEntry, readProcessFile } from '../system/process-table.ts';
 import { findProjectFolder } from '../system/project-folder.ts';
-import { readText } from './files.ts';
-import { killAll } from './server.ts';
 
 /** Limits a leak, and the age of settings that Node.js reads only once, such as the time zone. */
 const MAX_MONITORS = 1000;
@@ -43,24 +52,32 @@ export const mayStay = ({ isSettled }: Outcome, environment: Environment): boole
   isSettled && Number(environment.OCF_RESKEY_CRM_meta_timeout) >= MIN_TIMEOUT_MS;
 
 /** Changes with each installation, also if its files have fixed times. `root` can have `..` after a link, so it is not normalized. */
-const identifyInstallation = (root: string): string =>
-  ['bin/launch', 'dist/program/postgresql-agent.cjs']
+const identifyInstallation = (root: string, program: string): string =>
+  ['bin/launch', `dist/program/${program}.cjs`]
     .map(file => statSync(`${root}/${file}`, { throwIfNoEntry: false }))
     .map(entry => `${entry?.ino}-${entry?.ctimeMs}`)
     .join();
 
-/** Call this only after `endResident`. */
-export function startResident(runFolder: string, root = findProjectFolder()): void {
+/** Call this only after `endResident`. `program` is the agent's name for `bin/launch`. */
+export function startResident(
+  runFolder: string,
+  { program, root = findProjectFolder() }: { readonly program: string; readonly root?: string },
+): void {
   const folder = locateFolder(runFolder);
   mkdirSync(folder, { mode: 0o700 });
   execFileSync('mkfifo', ['-m', '600', 'request', 'answer'], { cwd: folder, stdio: 'ignore' });
-  const words = [join(root, 'agents/lib/postgresql-resident.sh'), join(root, 'bin/launch')];
+  const words = [join(root, 'agents/lib/resident.sh'), join(root, 'bin/launch'), program];
   const child = spawn('/bin/sh', words, {
     cwd: folder,
     detached: true,
     stdio: 'ignore',
     // The installation is identified before the program is loaded, so that an upgrade during its start also counts.
-    env: { ...process.env, RESIDENT_FOLDER: folder, RESIDENT_INSTALLATION: identifyInstallation(root) },
+    env: {
+      ...process.env,
+      RESIDENT_FOLDER: folder,
+      RESIDENT_PROGRAM: program,
+      RESIDENT_INSTALLATION: identifyInstallation(root, program),
+    },
   });
   child.on('error', () => {}).unref();
   // It gets requests only now that `endResident` can find it.
@@ -78,7 +95,8 @@ const listSession = (id: number): readonly ProcessEntry[] =>
 /** A later session can have the same id. One proof is enough: without CAP_SYS_PTRACE, only the variables of the shells can be read. */
 export function listResidentProcesses(runFolder: string): readonly ProcessEntry[] {
   const folder = locateFolder(runFolder);
-  const id = Number(readText(join(folder, 'session')));
+  const file = join(folder, 'session');
+  const id = existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
   const members = id > 0 ? listSession(id) : [];
   return members.some(({ pid }) => readVariables(pid).RESIDENT_FOLDER === folder) ? members : [];
 }
@@ -108,7 +126,11 @@ async function performMonitor(
 
 /** Returns how long the resident waits for the next request, or nothing if it must end. */
 async function answerRequest(request: string, perform: Perform): Promise<number | undefined> {
-  const { RESIDENT_FOLDER: folder = '', RESIDENT_INSTALLATION: installation } = process.env;
+  const {
+    RESIDENT_FOLDER: folder = '',
+    RESIDENT_PROGRAM: program = '',
+    RESIDENT_INSTALLATION: installation,
+  } = process.env;
   const [, pid, root = ''] = /^(\d+) (.*)/.exec(request) ?? [];
   // Fails if the script no longer waits.
   const answer = openSync(join(folder, 'answer'), constants.O_WRONLY | constants.O_NONBLOCK);
@@ -116,7 +138,10 @@ async function answerRequest(request: string, perform: Perform): Promise<number 
   try {
     const environment = readVariables(Number(pid));
     const isNotification = readProcessFile(Number(pid), 'cmdline')?.endsWith('\0notify\0') === true;
-    if (identifyInstallation(root) !== installation || !(isNotification || readInterval(environment))) {
+    if (
+      identifyInstallation(root, program) !== installation ||
+      !(isNotification || readInterval(environment))
+    ) {
       send('refused\n');
       return undefined;
     }
