@@ -38,12 +38,17 @@ interface Manifest {
 /** Some packages only name the MIT licence, which requires its text in each copy. */
 function formatLicence(folder: string): string {
   const read = (name: string): string => readFileSync(join(ROOT, folder, name), 'utf8');
-  const { name, version, license, author } = JSON.parse(read('package.json')) as Manifest;
+  const {
+    name,
+    version,
+    license,
+    author = `the authors of ${name}`,
+  } = JSON.parse(read('package.json')) as Manifest;
   const texts = readdirSync(join(ROOT, folder))
     .filter(file => LICENCE_FILE.test(file))
     .map(file => `${read(file).replaceAll('\r\n', '\n').trim()}\n`);
   if (texts.length === 0) {
-    if (license !== 'MIT' || author === undefined) throw new Error(`${folder} has no licence text`);
+    if (license !== 'MIT') throw new Error(`${folder} has no licence text`);
     const terms = readFileSync(join(import.meta.dirname, 'mit-licence.txt'), 'utf8');
     texts.push(`Copyright (c) ${typeof author === 'string' ? author : author.name}\n\n${terms}`);
   }

@@ -59,6 +59,7 @@ const PROGRAMS: readonly Program[] = [
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
   { name: 'planner-worker', source: `import './src/programs/planner-worker.ts';` },
   { name: 'postgresql-agent', source: `import './src/tools/postgresql-agent.ts';` },
+  { name: 'redis-agent', source: `import './src/tools/redis-agent.ts';` },
   { name: 'database-setup', source: `import './src/tools/database-setup.ts';` },
   { name: 'inspect-host', source: `import './src/node-check/main.ts';` },
   { name: 'crm', source: `import './src/crmsh/main.ts';` },
@@ -184,7 +185,12 @@ function saveCompiledCode(): void {
     writeFileSync(file, run('cibadmin', '--empty').stdout);
     run('crm', 'configure', 'load', 'update', join(ROOT, 'scripts/sample-cluster.crm'));
     run('crm_simulate', '-L', '--in-place', '--node-up=n1', '--node-up=n2');
-    for (const { name } of [...tools, { name: 'crm' }, { name: 'postgresql-agent' }]) {
+    for (const { name } of [
+      ...tools,
+      { name: 'crm' },
+      { name: 'postgresql-agent' },
+      { name: 'redis-agent' },
+    ]) {
       runNode([
         join(ROOT, 'scripts/save-compiled-code.cjs'),
         join(DIST, `${name}.cjs`),

@@ -97,6 +97,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/postgresql-subscriber': { needs: [needPostgresql(18)], minutes: 12 },
   'lab/quiet-day': { minutes: 8 },
   'lab/recipes': { minutes: 12 },
+  'lab/redis-life': { minutes: 10 },
   'lab/redis-set-up': { minutes: 15 },
   'lab/repository': { needs: [RPM, BUSYBOX], minutes: 12 },
   'lab/reset-connections': { needs: [needPackages('firewalld')] },

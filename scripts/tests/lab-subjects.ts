@@ -45,6 +45,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   procedures: 1.5,
   program: 1,
   'quorum-device-health': 1.5,
+  'redis-life': 6,
   'redis-set-up': 8,
   refusals: 3,
   remote: 0.5,
@@ -110,13 +111,14 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/core/crm-language', 'own-application keepalived-guide git'],
   ['src/core/report src/tools src/client', 'two-nodes-manual secrets remote-tools'],
   [
-    'src/postgresql src/core/postgresql agents/ocf/pacemaker/PostgreSQL agents/lib/resident.sh',
+    'src/postgresql src/core/postgresql src/agents agents/ocf/pacemaker/PostgreSQL agents/lib/resident.sh agents/lib/resident-request.sh',
     'postgresql-restart postgresql-resident postgresql-upgrade postgresql-wrong-clone',
   ],
   [
     'src/databases src/crmsh/databases src/planning/procedures/databases',
     'redis-set-up galera-set-up postgresql-set-up',
   ],
+  ['src/core/redis src/databases/redis agents/ocf/pacemaker/Redis', 'redis-life redis-set-up'],
   ['src/crmsh/postgresql', 'postgresql-set-up postgresql-restart'],
   ['src/crmsh/setup src/core/corosync', 'setup adopt start-and-stop remote-commands adopt-remotes'],
   ['src/crmsh/hosts src/system/ssh', 'sudo setup restore'],

@@ -42,6 +42,7 @@ const SERVER_PARTS = [
   /^src\/host\/agents\/(?:carrier-agent|flight-recorder|posix-spawn|process-records|read-output)\./,
   /^src\/host\/executor\/replacement\./,
   /^src\/postgresql\//,
+  /^src\/databases\/redis\//,
   /^src\/programs\/pacemaker-login\./,
   /^src\/system\/ssh\//,
 ];

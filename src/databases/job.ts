@@ -4,12 +4,14 @@ import type { Starter } from '../postgresql/setup-messages.ts';
 /**
  * - `inspect` changes nothing, and returns the facts.
  * - `persist` makes a running Redis keep an append-only file.
+ * - `enrol` gives a Redis the user of the agent, and disables its unit. It stops no server.
+ * - `mark` gives the running primary of the distribution's agent for Redis its first mark.
  * - `stop` takes the server from systemd, and stops it.
  * - `lead` prepares the stopped server with the data as the first primary.
  * - `follow` prepares a stopped server whose data stay, or that has none.
  * - `replace` moves the data of a stopped server aside, and then does the same.
  */
-export type Step = 'inspect' | 'persist' | 'stop' | 'lead' | 'follow' | 'replace';
+export type Step = 'inspect' | 'persist' | 'enrol' | 'mark' | 'stop' | 'lead' | 'follow' | 'replace';
 
 export interface Job {
   readonly program: 'redis' | 'galera';
@@ -18,6 +20,8 @@ export interface Job {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The same for all hosts, so that the digests of their passwords can be compared. */
   readonly salt: string;
+  /** Further values that a step needs, from the facts of all hosts. */
+  readonly values?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 export interface ServerFacts {

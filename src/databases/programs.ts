@@ -18,15 +18,18 @@ interface RunOptions {
   readonly account?: Account;
   readonly variables?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
+  /** The name that the program gets as its own. */
+  readonly name?: string;
 }
 
 export const run = (
   program: string,
   words: readonly string[],
-  { account, variables, timeoutMs = PATIENCE_MS }: RunOptions = {},
+  { account, variables, timeoutMs = PATIENCE_MS, name = program }: RunOptions = {},
 ): SpawnSyncReturns<string> =>
   spawnSync(program, words, {
     encoding: 'utf8',
+    argv0: name,
     cwd: '/',
     env: { ...BARE_ENVIRONMENT, ...variables },
     timeout: timeoutMs,
@@ -54,7 +57,7 @@ export function requireInstallation(user: string, programs: readonly string[], r
 }
 
 /** `failure` is the message after a timeout. */
-export async function waitOrFail(isDone: () => boolean, failure: string): Promise<void> {
+export async function waitOrFail(isDone: () => boolean | Promise<boolean>, failure: string): Promise<void> {
   if (!(await waitUntil(isDone, PATIENCE_MS))) throw new Error(`${failure} after ${PATIENCE_MS / 1000} s`);
 }
 

@@ -15,6 +15,7 @@ const DATABASES = [
     recipes: 'postgresql',
   },
   { units: /^redis(?:-server)?[.@]/, folders: ['/var/lib/redis'], recipes: 'redis' },
+  { units: /^valkey(?:-server)?[.@]/, folders: ['/var/lib/valkey'], recipes: 'redis' },
 ];
 
 const findDatabase = (unit: UnitProperties) => DATABASES.find(({ units }) => units.test(unit.getText('Id')));

@@ -96,6 +96,7 @@ export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => re
     ],
     podman: () => [needProgram('podman')],
     PostgreSQL: ({ bindir, user }) => [needProgram(bindir && `${bindir}/pg_ctl`), needName('account', user)],
+    Redis: ({ bin, user, config }) => [needProgram(bin), needName('account', user), needPath(config)],
     redis: ({ bin, user, config }) => [
       needProgram(bin ?? '/usr/bin/redis-server'),
       needName('account', user ?? 'redis'),

@@ -1,4 +1,4 @@
-/** The settings of Redis that can change after its set-up, and then cost keys or the service. */
+/** The settings of Redis that cost keys or the service under the agent of the distribution. */
 import { posix } from 'node:path';
 import { splitLines } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
@@ -16,7 +16,7 @@ function describeDanger({ id, resource }: Service): ServiceResult {
   const command = `crm script run redis${clone === 'redis' ? '' : ` id=${clone}`}`;
   return warnOf(
     id,
-    `${id} runs without appendonly, so after a crash it returns with its last dump, and the replicas copy that; "${command}" sets it without a restart`,
+    `${id} runs without appendonly, so after a crash it returns with its last dump, and the replicas copy that; "${command}" changes to an agent that prevents it, without a restart`,
   );
 }
 

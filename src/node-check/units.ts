@@ -39,6 +39,11 @@ const PACKAGED_SERVERS: readonly PackagedServer[] = [
     units: ['redis-server', 'redis'],
     configuration: ['config', /^\/etc\/(?:redis\/)?redis.conf$/],
   },
+  {
+    agents: /^Redis$/,
+    units: ['redis-server', 'redis', 'valkey-server', 'valkey'],
+    configuration: ['config', /^\/etc\/(?:\w+\/)?(?:redis|valkey).conf$/],
+  },
   { agents: /^nfsserver$/, units: ['nfs-server'] },
   { agents: /^drbd$/, units: ['drbd'] },
   { agents: /^VirtualDomain$/, units: ['libvirt-guests'] },

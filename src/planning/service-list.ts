@@ -3,7 +3,7 @@
 import { parseState } from '../core/cib/copy-attributes.ts';
 import { listServiceParts, type ServiceParts } from '../core/cib/service-parts.ts';
 import { listLeaves } from '../core/health/copies.ts';
-import { isCopy } from '../core/health/postgresql.ts';
+import { hasCopyState } from '../core/health/postgresql.ts';
 import type { ServiceState } from '../core/health/service-states.ts';
 import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { getDisplayId } from '../core/report/status/resource-properties.ts';
@@ -21,7 +21,7 @@ export interface ServiceSummary {
   readonly nodes: readonly string[];
   readonly hasPrimary: boolean;
   readonly addresses: readonly string[];
-  /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL. */
+  /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL or Redis. */
   readonly spares: readonly { readonly node: string; readonly role: string }[];
   /** The ids of its top-level resources, and of the constraints among them. */
   readonly parts: readonly string[];
@@ -84,7 +84,7 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
 }
 
 function nameReplica(status: ClusterStatus, id: string, node: string): string {
-  const server = status.resourceById.get(id)?.children.find(isCopy);
+  const server = status.resourceById.get(id)?.children.find(hasCopyState);
   const attributes = status.nodes.find(({ name }) => name === node)?.attributes;
   const state = server && attributes?.get(nameAttributes(getDisplayId(server)).state);
   return state ? parseState(state).condition : 'replica';

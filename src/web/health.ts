@@ -5,6 +5,7 @@ import { isIncompleteOn } from '../core/health/expectations.ts';
 import type { Overview } from '../core/health/overview.ts';
 import { isUnfitForReads } from '../core/health/postgresql.ts';
 import { selectFailures } from '../core/health/problems.ts';
+import { isStaleRedis } from '../core/health/redis.ts';
 import type { CellState } from '../core/health/rows.ts';
 import { describeWellCluster } from '../core/health/well-cluster.ts';
 import type { Cluster, LocalNode } from './cluster.ts';
@@ -71,7 +72,9 @@ async function hasLocalRole(cluster: Cluster, resource: string, role: string): P
   if (!['online', 'maintenance'].includes(findNodeState(overview, node) ?? '')) return false;
   const cell = overview.resources.find(({ id }) => id === resource)?.cells[node.name];
   if (cell === undefined || lookUp(ROLES, role)?.includes(cell) !== true) return false;
-  if (role === 'unpromoted' && isUnfitForReads(status, resource, node.name)) return false;
+  const isStale = (): boolean =>
+    isUnfitForReads(status, resource, node.name) || isStaleRedis(status, resource, node.name);
+  if (role === 'unpromoted' && isStale()) return false;
   return !isIncompleteOn(status, resource, node.name);
 }
 

@@ -146,6 +146,11 @@ const OF_CONFIGURATION = {
     sentence: /it would outweigh the scores by which the agent of db chooses/,
     lines: { 'script run': 'script run carrier id=cable ip=192.0.2.9 resource=db' },
   },
+  'swapped-agent': {
+    present: definePair('cache', 'ocf:heartbeat:redis'),
+    added: definePair('cache', 'ocf:pacemaker:Redis').split('\n')[0],
+    sentence: /"crm script run redis id=cache" changes the agent safely/,
+  },
   'last-fencing': {
     present: define('web'),
     deleted: ['power'],

@@ -47,7 +47,7 @@ testOnHosts(
         )[1],
       );
     const show = () => run('node1', 'crm configure show');
-    const findPrimary = async () => /_REPL_INFO=(node\d)/.exec(await show())[1];
+    const findPrimary = async () => / primary=(node\d)/.exec(await show())[1];
 
     await addKeys(2);
     await runPart(exporting);

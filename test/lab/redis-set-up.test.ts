@@ -35,10 +35,10 @@ const deleteService = (hosts: Hosts): Promise<string> =>
 /** Both hosts are as after the installation, with these further commands before the start of the unit. */
 async function reset(hosts: Hosts, change = 'true'): Promise<void> {
   if (await hosts.succeeds('node1', 'crm_resource -r redis --query-xml')) await deleteService(hosts);
-  await hosts.execute('node1', 'crm_attribute -s redis_replication -n redis-server_REPL_INFO -D');
+  await hosts.execute('node1', 'crm_attribute -n redis-server_COPIES_REPL_INFO -D');
   await hosts.executeOnAll(`set -e; systemctl stop redis-server; systemctl reset-failed
     [ -e /root/redis.conf ] || cp ${FILE} /root; cat /root/redis.conf > ${FILE}
-    rm -rf /var/lib/redis/* /var/lib/redis.*; ${change}; systemctl -q enable --now redis-server`);
+    rm -rf /var/lib/redis/* /var/lib/redis.* ${FILE}.pacemaker; ${change}; systemctl -q enable --now redis-server`);
 }
 
 async function expectKeys(hosts: Hosts, count = KEY_COUNT): Promise<void> {
@@ -64,7 +64,8 @@ testOnHosts(
         await reset(hosts);
         await addKeys(hosts, source);
         const output = await refuse(hosts, SET_UP, new RegExp(`has keys on ${source},.*"primary=${source}"`));
-        await followRemedies(hosts, output, 'printf');
+        assert.match(output, /'requirepass [\w-]{24}'/);
+        await followRemedies(hosts, output.replace(/(?<=requirepass )[\w-]{24}/g, 'secret'), 'printf');
         await refuse(
           hosts,
           `crm --force script run redis ip=10.77.0.101 primary=${findOther(source)}`,
@@ -122,21 +123,6 @@ testOnHosts(
       },
     );
 
-    await context.test(
-      'the health names a primary without appendonly, and its command needs no restart',
-      async () => {
-        await hosts.executeOnAll(`${CLI} config set appendonly no && sed -i '/^appendonly yes/d' ${FILE}`);
-        const { output } = await runCommand(hosts, 'node1', 'crm cluster health');
-        assert.match(output, /node2.*runs without appendonly/);
-
-        const pids = await hosts.executeOnAll('pidof -s redis-server');
-        await followRemedies(hosts, output.replaceAll('node2', 'node1'), 'crm script run redis');
-        assert.deepEqual(await hosts.executeOnAll('pidof -s redis-server'), pids);
-        await hosts.executeOnAll(`tail -n 1 ${FILE} | grep -x 'appendonly yes'`);
-        assert.doesNotMatch((await runCommand(hosts, 'node1', 'crm cluster health')).output, /appendonly/);
-      },
-    );
-
     for (const [source, setting] of [
       ['node1', 'appendonly no'],
       ['node2', 'appendonly yes'],
@@ -149,8 +135,10 @@ testOnHosts(
           await hosts.executeOnAll(`systemctl stop redis-server; echo '${setting}' >> ${FILE}`);
           await refuse(hosts, SET_UP, new RegExp(`has keys on ${source}`));
 
-          const output = await refuse(hosts, `${SET_UP} primary=${source}`, /in no append-only file/);
-          await followRemedies(hosts, output, setting.endsWith('yes') ? 'echo' : 'systemctl start');
+          if (setting.endsWith('no')) {
+            const output = await refuse(hosts, `${SET_UP} primary=${source}`, /in no append-only file/);
+            await followRemedies(hosts, output, 'systemctl start');
+          }
           await hosts.execute('node1', `${SET_UP} primary=${source}`);
           await expectKeys(hosts);
         },
@@ -167,15 +155,20 @@ testOnHosts(
       await hosts.execute('node1', 'systemctl stop redis-server');
       await followRemedies(hosts, await refuse(hosts, plan, /runs without the keys/), 'cp -p');
 
-      for (const [line, reason, remedy] of [
-        ['requirepass "secret"', /agent cannot log in/, 'echo'],
-        ['requirepass other', /different passwords/, 'printf'],
-        ['replicaof node2 6379', /starts as a replica of node2/, 'sed'],
-        ['port 6380', /has the port 6380/, 'printf'],
+      for (const [line, reason] of [
+        ['requirepass other', /different passwords/],
+        ['cluster-enabled yes', /has cluster-enabled/],
+        ['port 0', /has the port 0/],
       ] as const) {
         await hosts.execute('node1', `echo '${line}' >> ${FILE}`);
-        await followRemedies(hosts, await refuse(hosts, plan, reason), remedy);
+        await refuse(hosts, plan, reason);
+        await hosts.execute('node1', `sed -i '$d' ${FILE}`);
       }
+      await hosts.execute(
+        'node1',
+        `printf '%s\\n' 'port 6380' 'requirepass "secret"' 'replicaof node2 6379' >> ${FILE}`,
+      );
+      await followRemedies(hosts, await refuse(hosts, plan, /has the port 6380/), 'printf');
 
       await hosts.execute('node1', `sed -i 's|^dir .*|dir ./|' ${FILE}`);
       const ofFolder = await refuse(hosts, plan, /dir is no absolute path/);
@@ -214,7 +207,7 @@ testOnHosts(
       'a set-up that is killed at any point keeps the keys of both hosts, and can be repeated',
       async () => {
         const command = `${SET_UP} primary=node2 replace=node1`;
-        await installHalts(hosts, { 'redis-cli': '*CONFIG?SET*', systemctl: 'disable*' });
+        await installHalts(hosts, { systemctl: 'disable*' });
 
         for (let point = 1, isKilled = true; isKilled; point += 1) {
           await reset(hosts, `${OPEN}; echo 'save ""' >> ${FILE}`);

@@ -4,6 +4,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
+import { formatSecret, listRules } from '../../src/databases/redis/login.ts';
 import { Cluster } from './cluster.ts';
 import type { Hosts } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
@@ -19,12 +20,14 @@ import {
 
 /** The monitor of Galera logs in with a password that only `cibsecret` has. */
 const CHECK_USER = "CREATE USER monitor@localhost IDENTIFIED BY 'swordfish'";
+const SECRET = 'ab'.repeat(32);
 /** The data and the settings that the services' own backups would bring back. The first recipes have made them. */
 const RESTORE_SERVICES = `set -e; mv /etc/mysql/mariadb.conf.d/99-galera.cnf /root; systemctl start mariadb
   mariadb -e "CREATE DATABASE shop; CREATE USER shop IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO shop; ${CHECK_USER}"
   systemctl disable --now mariadb redis-server; mv /root/99-galera.cnf /etc/mysql/mariadb.conf.d
   install -d -o mysql -g mysql /var/log/mysql
-  printf '%s\\n' 'masterauth secret' 'appendonly yes' >>/etc/redis/redis.conf`;
+  echo '${formatSecret(SECRET).trim()}' >/etc/redis/redis.conf.pacemaker
+  printf '%s\\n' 'user pacemaker ${listRules(SECRET).join(' ')}' 'appendonly yes' >>/etc/redis/redis.conf`;
 const LIST_FILES = `cd /; find etc/corosync/corosync.conf etc/corosync/authkey var/lib/pacemaker/lrm/secrets -type f | sort | xargs sha256sum
   stat -c '%a %U %n' etc/corosync/authkey var/lib/pacemaker/lrm/secrets/*/*`;
 
@@ -94,9 +97,9 @@ testOnHosts(
     const primary = await new Cluster(hosts, 3).findNodeOf('redis-ip');
     await hosts.execute('node2', 'rm -r /var/lib/pacemaker/lrm/secrets/galera-server/check_passwd.sign');
     await crm('node1', 'cluster restore /root/shop.backup -y');
-    assert.equal(
-      await hosts.execute('node1', 'crm_attribute -s redis_replication -n redis-server_REPL_INFO -Gq'),
-      `${primary}\n`,
+    assert.match(
+      await hosts.execute('node1', 'crm_attribute -n redis-server_COPIES_REPL_INFO -Gq'),
+      new RegExp(` primary=${primary} `),
     );
     assert.deepEqual(await describeCluster(hosts, 'node2'), before);
   },

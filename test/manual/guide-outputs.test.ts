@@ -27,8 +27,8 @@ const GUIDES: Readonly<Record<string, readonly string[]>> = {
   'operating/drbd.md': ['master-drbd=10000 pingd=1', 'master-drbd=1000 pingd=1'],
   'operating/recipes.md#redis': [
     'master-redis-server=1000',
-    'master-redis-server=1',
-    'master-redis-server=1',
+    'master-redis-server=100',
+    'master-redis-server=100',
   ],
   'operating/recipes.md#virtual-machines': [],
   'operating/two-sites.md': [],

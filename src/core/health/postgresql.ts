@@ -1,4 +1,5 @@
 /** The states that the agent for PostgreSQL publishes as node attributes. */
+
 import { parseState } from '../cib/copy-attributes.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
@@ -20,6 +21,7 @@ import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '..
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
+import { isRedisCopy } from './redis.ts';
 
 export const isCopy = ({ agent }: ResourceStatus): boolean =>
   agent?.type === AGENT.type && agent.provider === AGENT.provider;
@@ -33,9 +35,12 @@ export const listDatabases = ({ resources }: ClusterStatus) =>
       : { id, server: getDisplayId(primitive), primitive, instances: children };
   });
 
+/** The agent for Redis publishes the state of its copy in the same attribute. */
+export const hasCopyState = (instance: ResourceStatus): boolean => isCopy(instance) || isRedisCopy(instance);
+
 const listCopies = (instances: readonly ResourceStatus[]) =>
   instances
-    .filter(isCopy)
+    .filter(hasCopyState)
     .flatMap(instance => {
       const names = nameAttributes(getDisplayId(instance));
       return instance.activeOn.flatMap(({ name, online, attributes }) => {
@@ -95,7 +100,7 @@ function adviseOnWait(id: string, node: string, details: string): string {
 
 /** Its agent can neither promote that copy, nor release the commits that wait for a lost standby. */
 export const isHindered = (instance: ResourceStatus, { attributes }: NodeStatus): boolean =>
-  isCopy(instance) &&
+  hasCopyState(instance) &&
   parseState(attributes.get(nameAttributes(getDisplayId(instance)).state) ?? '').condition === 'hindered';
 
 /** The cause of the problem of a primary that runs, but confirms no write. */

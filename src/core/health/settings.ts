@@ -15,7 +15,7 @@ import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
 import { needsNoMonitor } from './agent-designs.ts';
 import { listUnsafeTimes } from './checked-times.ts';
-import { isCopy } from './postgresql.ts';
+import { hasCopyState } from './postgresql.ts';
 import { indexResources, listPrimitiveIds } from './ties.ts';
 
 export interface Flaw {
@@ -147,7 +147,7 @@ const listUnfitDatabases = (status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, service]) => {
     const { flags, clone } = getTopResource(service);
     const isFit = flags.promotable && service.flags.notify && clone?.promotedMax === 1 && !flags.unique;
-    return isCopy(service) && !isFit
+    return hasCopyState(service) && !isFit
       ? {
           object,
           message: `${object} starts only in a clone with promotable=true, notify=true and one primary, and without globally-unique`,

@@ -8,6 +8,7 @@ import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
 import { findExpiringCertificates } from './node-problems.ts';
 import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
+import { findRedisProblems } from './redis.ts';
 import { findLostCarriers, findLostGateways, findLostRedundancy } from './redundancy.ts';
 import { findRollFailures } from './roll-failures.ts';
 import { findStalledActions } from './stalled-actions.ts';
@@ -104,11 +105,11 @@ export const WEAKNESS_KINDS = {
     alerts: { afterSeconds: 3900, listUnknown: listUncheckedNodes },
   },
   'database-copy': {
-    finders: [findDatabaseProblems],
+    finders: [findDatabaseProblems, findRedisProblems],
     isLiveOnly: true,
     severities: ['attention', 'failed', 'note'],
     meaning:
-      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, or cannot write or archive its WAL. Waiting commits and conflicting copies are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, or cannot write or archive its WAL. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
     page: 'operating/replicated-database.md#read-its-state',
     warns: 'yes',
     alerts: {

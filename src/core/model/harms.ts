@@ -37,7 +37,7 @@ const OF_SET_UPS = {
   'unchosen-data': 'a node has data that primary= and replace= do not settle, or it does not answer',
   'other-starter': 'another enabled unit starts the server at boot',
   'refused-login': 'the agent cannot log in to the server',
-  'ignored-dump': 'the keys of the primary are only in a dump, which Redis ignores with appendonly',
+  'ignored-dump': 'the keys of the primary are only in a dump, and no running server has loaded them',
   'closed-redis': 'Redis does not admit other hosts, or the nodes have different passwords or ports',
   'unreplicated-table': 'a table has the engine MyISAM or Aria, whose writes Galera does not replicate',
   'missing-galera': 'MariaDB lacks the settings for Galera',

@@ -2,6 +2,7 @@
 import type { Template } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { RESTORE, TAKEOVER } from '../../core/crm-language/recipes/postgresql.ts';
+import { REDIS_TAKEOVER } from '../../core/crm-language/recipes/redis.ts';
 import { TERMINAL_RECIPES } from '../../core/crm-language/recipes/terminal-recipes.ts';
 import type { Session } from '../session/session.ts';
 
@@ -9,12 +10,13 @@ export const HOST_SCRIPTS: Readonly<Record<string, Template>> = {
   ...TERMINAL_RECIPES,
   'postgresql-takeover': TAKEOVER,
   'postgresql-restore': RESTORE,
+  'redis-takeover': REDIS_TAKEOVER,
 };
 
 export const isHostScript = (name = ''): boolean => Object.hasOwn(HOST_SCRIPTS, name);
 
-/** The scripts that repair PostgreSQL act on the resource that its set-up has created. */
-export const getDefaultId = (name: string): string => (name.startsWith('postgresql-') ? 'postgresql' : name);
+/** The scripts that repair a database act on the resource that its set-up has created. */
+export const getDefaultId = (name: string): string => name.replace(/^(postgresql|redis)-.*/, '$1');
 
 export async function runHostScript(
   session: Session,
@@ -22,6 +24,8 @@ export async function runHostScript(
   values: Values,
   options: { readonly isPlan: boolean },
 ): Promise<boolean> {
+  if (name === 'redis-takeover')
+    return (await import('../databases/redis-takeover.ts')).runRedisTakeover(session, values, options);
   if (name === 'redis' || name === 'galera') {
     const { setUpServers } = await import('../databases/set-up.ts');
     return name === 'redis'

@@ -27,6 +27,11 @@ function selectHosts(
 }
 
 async function repeat(session: Session, request: Request, given: Values): Promise<true | Failure> {
+  if (request.replaced.length > 0 && request.primary === undefined)
+    return failWith(
+      `${request.id} exists, and its agent copies the data by itself: replace= is only for the first run`,
+    );
+
   const present = request.parameters ?? {};
   const changed = findChangedValue(request, GALERA, { given, present, keys: ['wsrep_cluster_address'] });
   if (changed !== undefined) return failWith(changed);

@@ -1,27 +1,31 @@
 /** Chooses the first primary of Redis, or refuses. */
+
+import { randomBytes } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { type Failure, failWith, failWithAny } from '../../core/base/failure.ts';
-import { sectionOf } from '../../core/cib/sections.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
-import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
+import { nameRecord } from '../../core/redis/record.ts';
+import { attribute } from '../../core/xml/element.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
+import { findStockRecord } from '../../planning/procedures/databases/redis-change-over.ts';
+import { findStoreRecord } from '../../planning/procedures/databases/redis-servers.ts';
 import type { Request } from './request.ts';
 import { canStartService } from './request-checks.ts';
 import type { Choice, Server } from './servers.ts';
 
 type Redis = Server<RedisFacts>;
 
-export const RECORD_SET = 'redis_replication';
 const USUAL_PORT = '6379';
+/** People paste the printed command as it is. All hosts get the same one. */
+const SUGGESTED_PASSWORD = randomBytes(18).toString('base64url');
 
-export const nameRecord = ({ server }: Request): string => `${server}_REPL_INFO`;
-
-/** The agent's record of the last primary. It outlasts the deletion of the resource. */
-export function findRecord(request: Request): XmlElement | undefined {
-  const { cib } = request.status;
-  return [...walk(sectionOf(cib, 'crm_config') ?? cib)].find(
-    pair => attribute(pair, 'name') === nameRecord(request),
-  );
+/** The record outlasts the deletion of the resource. */
+function findLastPrimary(request: Request): { readonly node: string | undefined; readonly name: string } {
+  const stockRecord = findStockRecord(request);
+  const node = findStoreRecord(request)?.primary;
+  return node === undefined && stockRecord !== undefined
+    ? { node: attribute(stockRecord, 'value'), name: attribute(stockRecord, 'name') ?? '' }
+    : { node, name: nameRecord(request.server) };
 }
 
 const joinNames = (servers: readonly Redis[], separator: string): string =>
@@ -35,9 +39,9 @@ function formatValues(primary: string, holders: readonly Redis[]): string {
 function listDataObstacles(request: Request, servers: readonly Redis[]): readonly string[] {
   const { primary, replaced } = request;
   const holders = servers.filter(({ hasData }) => hasData);
-  const record = findRecord(request);
+  const record = findLastPrimary(request);
   // The record shows nothing about a server that has run outside the cluster since, so it alone never recommends a primary.
-  const last = holders.find(({ name }) => record !== undefined && name === attribute(record, 'value'));
+  const last = holders.find(({ name }) => name === record.node);
 
   if (primary === undefined) {
     if (holders.length === 0)
@@ -53,7 +57,7 @@ function listDataObstacles(request: Request, servers: readonly Redis[]): readonl
   const servesAlone = holders.some(({ name, isRunning }) => name === primary && isRunning);
   if (last !== undefined && last.name !== primary && !servesAlone)
     return [
-      `${last.name} was the last primary, so ${primary} can lack keys. If no server has run outside the cluster since, give "${formatValues(last.name, holders)}". If ${primary} has, delete that record with "crm_attribute --set-name ${RECORD_SET} --name ${nameRecord(request)} --delete"`,
+      `${last.name} was the last primary, so ${primary} can lack keys. If no server has run outside the cluster since, give "${formatValues(last.name, holders)}". If ${primary} has, delete that record with "crm_attribute --name ${record.name} --delete"`,
     ];
 
   const endangered = holders.filter(({ name }) => name !== primary && !replaced.includes(name));
@@ -63,7 +67,7 @@ function listDataObstacles(request: Request, servers: readonly Redis[]): readonl
   );
 }
 
-/** The agent would start the primary empty, and its next stop would overwrite the dump. */
+/** With `appendonly`, a start by the unit would be empty, and its stop would overwrite the dump. */
 function describeIgnoredDump({
   name,
   ignoredDump: dump,
@@ -88,21 +92,23 @@ function listensOn({ addresses }: Redis, ip: string): boolean {
   return addresses.some(address => address === ip || wildcards.includes(address));
 }
 
-/** A replica that cannot copy the primary stays empty, and a failover would promote it. The set-up opens no server to the network itself. */
-function listAccessObstacles(server: Redis, leader: Redis, ip: string): readonly string[] {
+/** The replicas and the clients must reach each server. The set-up opens no server to the network itself. */
+export function listAccessObstacles(server: Redis, leader: Redis, ip: string): readonly string[] {
   const { name, file, port, passwordDigest, isProtected } = server;
   const formatAddition = (lines: readonly string[]): string =>
     `"printf '%s\\n' ${lines.map(line => `'${line}'`).join(' ')} >> ${file}"`;
 
+  // A new password serves only if no other host has one.
+  const lacksPassword = isProtected && passwordDigest === undefined && leader.passwordDigest === undefined;
   const missing = [
     ...(listensOn(server, ip) ? [] : [isIPv6(ip) ? 'bind * ::*' : 'bind * -::*']),
-    ...(isProtected && passwordDigest === undefined ? ['requirepass PASSWORD'] : []),
+    ...(lacksPassword ? [`requirepass ${SUGGESTED_PASSWORD}`] : []),
   ];
   if (missing.length > 0)
     return [`${name}: Redis does not admit other hosts at ${ip}; ${formatAddition(missing)} opens it`];
   if (passwordDigest !== leader.passwordDigest)
     return [
-      `${name} and ${leader.name} have different passwords for Redis; give all nodes the same with ${formatAddition(['requirepass PASSWORD'])}`,
+      `${name} and ${leader.name} have different passwords for Redis; copy the line requirepass of ${leader.file} on ${leader.name} to ${name}`,
     ];
   if (port !== leader.port)
     return [

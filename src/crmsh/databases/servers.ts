@@ -5,6 +5,7 @@ import { type Failure, failWith, isExpectedFailure } from '../../core/base/failu
 import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import type { Job, ServerFacts, Step } from '../../databases/job.ts';
+import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
 import type { Choice } from '../../planning/procedures/databases/prepare-servers.ts';
 import { runJobs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
@@ -36,8 +37,10 @@ export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
   /** The resources that must be active at the end, besides the clone. */
   readonly listFurtherResources: (request: Request) => readonly string[];
   /** Why the servers do not replicate, although the cluster has started them. */
-  readonly listStragglers?: (servers: readonly Server<Facts>[], primary: string) => readonly string[];
-  /** The run on an existing service. It stops no server, and replaces no data. `false` follows printed errors. */
+  readonly listStragglers?: (facts: DatabaseFacts<Server<Facts>>, primary: string) => readonly string[];
+  /** The values of the jobs that change a host. */
+  readonly createJobValues?: (facts: DatabaseFacts<Server<Facts>>) => Job['values'];
+  /** The run on an existing service. `false` follows printed errors. */
   readonly repeat: (
     session: Session,
     request: Request,
@@ -51,9 +54,9 @@ type Kind = Pick<DatabaseKind<ServerFacts>, 'name' | 'program'>;
 /** The digests of passwords can be compared only within one command. */
 const SALT = randomUUID();
 
-export const runStep = <Target extends Host>(
+const runStep = <Target extends Host>(
   session: Session,
-  { kind, request }: { readonly kind: Kind; readonly request: Request },
+  { kind, request, values }: { readonly kind: Kind; readonly request: Request } & Pick<Job, 'values'>,
   hosts: readonly Target[],
   selectStep: (host: Target) => Step,
 ): Promise<readonly string[] | Failure> =>
@@ -65,6 +68,7 @@ export const runStep = <Target extends Host>(
       step: selectStep(host),
       parameters: request.parameters,
       salt: SALT,
+      values,
     }),
     { command: 'database-setup', purpose: `set up ${kind.program}` },
   );
@@ -78,7 +82,7 @@ function parseAnswer(output: string): object | undefined {
   }
 }
 
-export async function inspectServers<Facts extends ServerFacts>(
+async function inspectServers<Facts extends ServerFacts>(
   session: Session,
   subject: { readonly kind: DatabaseKind<Facts>; readonly request: Request },
   hosts: readonly Host[],
@@ -102,7 +106,13 @@ export function createAccess<Facts extends ServerFacts>(
       const servers = await inspectServers(session, { kind, request }, [host]);
       return isExpectedFailure(servers) ? servers : expectDefined(servers[0], 'the server of a host');
     },
-    runStep: ({ request }, step, hosts) => runStep(session, { kind, request }, hosts, () => step),
+    runStep: (facts, step, hosts) =>
+      runStep(
+        session,
+        { kind, request: facts.request, values: kind.createJobValues?.(facts) },
+        hosts,
+        () => step,
+      ),
     record: ({ request }, node) =>
       expectDefined(kind.recordLeader, 'the record of a leader')(session, request, node),
   };

@@ -90,6 +90,7 @@ async function runScript(line: string, { text = '', a, b, laterB, failingStep }:
 const REDIS = 'run redis ip=192.0.2.9';
 const GALERA = 'run galera wsrep_cluster_address=gcomm://a,b';
 const KEYS = { hasData: true };
+const ENROLLED = { ...KEYS, isEnrolled: true, secret: 'same' };
 const RUNNING = { ...KEYS, isRunning: true };
 const lastPrimary = (node: string): string => `property redis_replication: redis-server_REPL_INFO=${node}`;
 const inGalera = (uuid: string, isLast = false) => ({ state: { uuid, isLast } });
@@ -125,7 +126,12 @@ const REFUSALS: readonly (readonly [string, string, Situation, RegExp])[] = [
     /b: an interrupted set-up/,
   ],
   ['a server on loopback', REDIS, { b: { addresses: ['127.0.0.1'] } }, /b: Redis does not admit.*bind \*/],
-  ['a protected server', REDIS, { b: { isProtected: true } }, /b: Redis does not admit.*requirepass/],
+  [
+    'a protected server',
+    REDIS,
+    { b: { isProtected: true } },
+    /b: Redis does not admit.*'requirepass [\w-]{24}'/,
+  ],
   ['two passwords', REDIS, { b: { passwordDigest: 'x' } }, /different passwords/],
   ['a service that starts the unit', REDIS, { b: WANTED }, /b: shop.service starts redis-server.service/],
   [
@@ -240,9 +246,11 @@ for (const [title, line, situation, expected] of RUNS)
     assert.equal(changes.join(', '), expected);
   });
 
-test('the record of a removed node is overwritten, because the agent would wait for that node', async () => {
-  const { xml } = await runScript(REDIS, { text: lastPrimary('gone') });
-  assert.deepEqual(xml.match(/(?<=name="redis-server_REPL_INFO" value=")\w+/g), ['a']);
+test('the record of an earlier store is replaced by the choice of the first primary', async () => {
+  const text =
+    'property old: redis-server_COPIES_REPL_INFO="store=old generation=4 primary=gone mark=old.4.1"';
+  const { xml } = await runScript(REDIS, { text });
+  assert.match(xml, /_COPIES_REPL_INFO" value="store=[0-9a-f]{12} generation=4 primary=a revision=1"/);
 });
 
 test('the agents get a port and a data folder that differ from their defaults', async () => {
@@ -259,8 +267,8 @@ test('a node outside the list of Galera gets no server', async () => {
 });
 
 test('a run on an existing service replaces no data, and takes no other address', async () => {
-  const text = `primitive redis-server redis\nclone redis redis-server meta promotable=true\nprimitive redis-ip IPaddr2 ip=192.0.2.9`;
-  const repeated = await runScript(`${REDIS} primary=a replace=b`, { text, a: KEYS, b: KEYS });
+  const text = `primitive redis-server ocf:pacemaker:Redis\nclone redis redis-server meta promotable=true\nprimitive redis-ip IPaddr2 ip=192.0.2.9`;
+  const repeated = await runScript(`${REDIS} primary=a replace=b`, { text, a: ENROLLED, b: ENROLLED });
   assert.match(repeated.output, /redis exists already/);
   assert.deepEqual(repeated.changes, []);
 

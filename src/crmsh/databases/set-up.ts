@@ -1,5 +1,5 @@
 /** `crm script run redis` and `crm script run galera`: the plan, and the goals for the decisions of `planning/procedures/databases`. */
-import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { type Failure, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import type { ServerFacts } from '../../databases/job.ts';
@@ -50,7 +50,7 @@ function listRequestProblems<Facts extends ServerFacts>({
   return listRivals(request, kind, values);
 }
 
-function listHostObstacles({ replaced }: Request, server: Server): readonly string[] {
+export function listHostObstacles({ replaced }: Request, server: Server): readonly string[] {
   const { name, starters, unfinishedFolder, dataFolder } = server;
   // Only a part of the data is left in the data folder.
   if (unfinishedFolder !== undefined && !replaced.includes(name))
@@ -118,9 +118,9 @@ function prepareServers<Facts extends ServerFacts>(
   });
 }
 
-function watchStart<Facts extends ServerFacts>(
+export function watchStart<Facts extends ServerFacts>(
   session: Session,
-  { kind, request, hosts }: SetUp<Facts>,
+  { kind, request, hosts }: Omit<SetUp<Facts>, 'values'>,
 ): Promise<boolean> {
   const serving = hosts.filter(({ name }) => canStartService(request, name));
   const goal: StartGoal<Server<Facts>> = {
@@ -183,10 +183,6 @@ async function runSetUp<Facts extends ServerFacts>(
   if (isExpectedFailure(request)) return request;
 
   if (request.parameters !== undefined) {
-    if (request.replaced.length > 0 && request.primary === undefined)
-      return failWith(
-        `${request.id} exists, and its agent copies the data by itself: replace= is only for the first run`,
-      );
     const result = await kind.repeat(session, request, values, isPlan);
     if (result === true && !isPlan) await deleteMark(session, kind.name, request);
     return result;

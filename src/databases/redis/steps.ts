@@ -1,184 +1,177 @@
 /** The steps of `crm script run redis` on one host. */
 import { createHmac } from 'node:crypto';
-import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unreachable } from '../../core/base/assert.ts';
-import { readText } from '../../postgresql/files.ts';
-import { disableUnits, listNamedStarters } from '../../postgresql/systemd.ts';
-import type { Job, ServerFacts } from '../job.ts';
+import { expectDefined, unreachable } from '../../core/base/assert.ts';
+import { parseMark } from '../../core/redis/mark.ts';
+import type { RedisState } from '../../core/redis/server-state.ts';
+import { disableUnits, listNamedStarters, runSystemctl } from '../../postgresql/systemd.ts';
+import type { Job, ServerFacts, Step } from '../job.ts';
 import { keepAside, locateKeptData } from '../kept-data.ts';
-import { listServerProcesses, stopServerProcesses, waitOrFail } from '../programs.ts';
-import {
-  answers,
-  changeSetting,
-  countKeys,
-  type Fields,
-  type Login,
-  readInfo,
-  readSettings,
-} from './client.ts';
+import { stopServerProcesses, waitOrFail } from '../programs.ts';
+import { type Client, countKeys } from './client.ts';
+import { addSetting, enrolInFiles, readEnrolledSecret } from './enrolment.ts';
 import { hasKeysInDump, hasWritesInLog, listPresent } from './files.ts';
-import {
-  findInstallation,
-  type Installation,
-  listFileSettings,
-  querySettings,
-  type Settings,
-} from './settings.ts';
+import { findInstallation, findUnit, type Installation, listUnits } from './installation.ts';
+import { listRules, readSecret, USER } from './login.ts';
+import { findRunningServer, PROCESS, type RunningServer } from './running-server.ts';
+import { querySettings, type Settings } from './settings.ts';
+import { writeMark } from './stored-mark.ts';
 
 export interface RedisFacts
   extends ServerFacts,
-    Pick<Settings, 'isAppendOnly' | 'addresses' | 'port' | 'isProtected' | 'lacksPrimaryPassword'> {
+    RedisState,
+    Pick<Settings, 'isAppendOnly' | 'addresses' | 'port' | 'isProtected'> {
   readonly file: string;
   /** Absent without a password. */
   readonly passwordDigest?: string | undefined;
-  /** The path of a dump with keys that a start with `appendonly` would not load. */
+  /** The path of a dump with keys that would not reach an append-only file. */
   readonly ignoredDump?: string | undefined;
-  /** The running server writes an append-only file. */
-  readonly isLogging: boolean;
-  /** The running server is a replica with a complete copy. */
-  readonly isReplicating: boolean;
 }
 
-interface Server extends Installation {
+interface Server {
+  readonly installation: Installation;
   readonly settings: Settings;
   /** Absent while the server is stopped. */
-  readonly running: { readonly login: Login; readonly info: Fields } | undefined;
+  readonly running: RunningServer | undefined;
 }
 
-const PROCESS = /^redis-server$/;
-const UNITS = ['redis-server.service', 'redis.service'];
-
-/** The server can be older than the last change of its file, so it may listen only on loopback, and have no password yet. */
-function findRunningServer({ file }: Installation, settings: Settings): Server['running'] {
-  const { addresses, port, password, dataFolder } = settings;
-  const hosts = ['127.0.0.1', ...addresses.filter(address => !address.includes('*'))];
-  const login = hosts.map(host => ({ words: ['-h', host, '-p', port], password })).find(answers);
-  if (login === undefined) {
-    if (listServerProcesses(PROCESS, dataFolder).length === 0) return undefined;
-    throw new Error(`Redis runs in ${dataFolder}, but does not answer at the port ${port} of ${file}`);
-  }
-
-  const info = readInfo(login);
-  if (info === undefined)
-    throw new Error(
-      `the running Redis has another password than ${file}; give it that of the file: "redis-cli --askpass config set requirepass PASSWORD"`,
-    );
-  if (info.loading === '1') throw new Error('Redis is still loading its data; repeat the command afterwards');
-
-  // After its next start, the server would look for its keys in another place.
-  const present = readSettings(login);
-  const listPlaces = (folder = '', { dump, logEntries }: Pick<Settings, 'dump' | 'logEntries'>): string =>
-    [dump, ...logEntries].map(entry => join(folder, entry)).join(', ');
-  const places = listPlaces(present.dir, listFileSettings(present));
-  if (places !== listPlaces(dataFolder, settings))
-    throw new Error(`the running Redis saves to ${places}, but ${file} names other files; correct it`);
-  return { login, info };
+function describeProcess(installation: Installation, { info, mark }: RunningServer): RedisState['process'] {
+  return {
+    run: info.run_id ?? '',
+    keys: countKeys(info),
+    mark,
+    isWritable: info.role === 'master',
+    isReplicating: info.master_link_status === 'up',
+    isOfUnit: findUnit(installation, Number(info.process_id)) !== undefined,
+  };
 }
 
-function inspect({ account, file, settings, running }: Server, { salt }: Job): RedisFacts {
-  const { dataFolder, password, isAppendOnly, addresses, port, isProtected, lacksPrimaryPassword } = settings;
+function inspect({ installation, settings, running }: Server, { salt }: Job): RedisFacts {
+  const { dataFolder, password, isAppendOnly, addresses, port, isProtected } = settings;
   const hasLiveKeys = running !== undefined && countKeys(running.info) > 0;
-  const hasDump = !hasLiveKeys && hasKeysInDump(settings, account);
-  const hasLog = !hasLiveKeys && hasWritesInLog(settings, account);
-  const isLogging = running?.info.aof_enabled === '1';
+  const hasDump = !hasLiveKeys && hasKeysInDump(settings, installation);
+  const hasLog = !hasLiveKeys && hasWritesInLog(settings, installation);
 
-  // Without the setting, an append-only file is from an earlier time, and older than the dump.
-  const isLogCurrent = hasLog && (running === undefined ? isAppendOnly : isLogging);
+  // With the setting, the agent takes the dump if the append-only file is empty. Without it, that file is from an earlier time.
+  const isDumpSettled = running === undefined ? isAppendOnly : hasLog && running.info.aof_enabled === '1';
   return {
     isRunning: running !== undefined,
     hasData: hasLiveKeys || hasDump || hasLog,
     dataFolder,
     ...locateKeptData(dataFolder),
-    starters: listNamedStarters(UNITS),
-    file,
+    starters: listNamedStarters(listUnits(installation)),
+    file: installation.file,
     isAppendOnly,
     addresses,
     port,
     isProtected,
-    lacksPrimaryPassword,
     passwordDigest: password === '' ? undefined : createHmac('sha256', salt).update(password).digest('hex'),
-    ignoredDump: hasDump && !isLogCurrent ? join(dataFolder, settings.dump) : undefined,
-    isLogging,
-    isReplicating: running?.info.master_link_status === 'up',
+    ignoredDump: hasDump && !isDumpSettled ? join(dataFolder, settings.dump) : undefined,
+    secret: readSecret(installation),
+    isEnrolled: readEnrolledSecret(installation) !== undefined && running?.admitsAgent !== false,
+    process: running && describeProcess(installation, running),
   };
 }
 
-/** The last line for a setting counts. `CONFIG REWRITE` would quote the password, and the agent could no longer log in. */
-function completeFile({ file, settings }: Server): void {
-  const lines = [
-    ...(settings.lacksPrimaryPassword ? [`masterauth ${settings.password}`] : []),
-    ...(settings.isAppendOnly ? [] : ['appendonly yes']),
-  ];
-  if (lines.length === 0) return;
-
-  const separator = readText(file)?.endsWith('\n') ? '' : '\n';
-  appendFileSync(file, `${separator}${lines.join('\n')}\n`, { flush: true });
+function requireRunning({ running }: Server): RunningServer {
+  if (running === undefined) throw new Error('Redis has stopped; repeat the command');
+  return running;
 }
 
-function hasWrittenLog(login: Login): boolean {
-  const info = readInfo(login);
-  if (info?.aof_enabled !== '1') throw new Error('Redis has stopped while it wrote its append-only file');
+async function hasWrittenLog(client: Client): Promise<boolean> {
+  const info = await client.readInfo('persistence');
+  if (info.aof_enabled !== '1') throw new Error('Redis has stopped writing its append-only file');
   if (info.aof_rewrite_in_progress === '1') return false;
   if (info.aof_last_bgrewrite_status === 'ok') return info.aof_rewrite_scheduled === '0';
 
-  changeSetting(login, 'appendonly', 'no');
+  await client.changeSettings({ appendonly: 'no' });
   throw new Error('Redis cannot write its append-only file; its log has the reason, such as a full disk');
 }
 
 /** A start with `appendonly` ignores the dump. So the file gets that line only when the append-only file has all keys. */
 async function persist(server: Server): Promise<void> {
-  const { account, settings, running } = server;
-  if (running === undefined) throw new Error('Redis has stopped; repeat the command');
+  const { installation, settings } = server;
+  const { client, info } = requireRunning(server);
 
-  if (running.info.aof_enabled !== '1') {
+  if (info.aof_enabled !== '1') {
     const { dataFolder, logEntries } = settings;
-    if (hasWritesInLog(settings, account)) keepAside(dataFolder, listPresent(dataFolder, logEntries));
-    changeSetting(running.login, 'appendonly', 'yes');
+    if (hasWritesInLog(settings, installation)) keepAside(dataFolder, listPresent(dataFolder, logEntries));
+    await client.changeSettings({ appendonly: 'yes' });
   }
-  await waitOrFail(() => hasWrittenLog(running.login), 'Redis still writes its append-only file');
-  completeFile(server);
+  await waitOrFail(() => hasWrittenLog(client), 'Redis still writes its append-only file');
+  if (!settings.isAppendOnly) addSetting(installation, 'appendonly yes');
 }
 
-async function stop({ account, settings, running }: Server): Promise<void> {
+const getSecret = ({ values }: Job): string => expectDefined(values?.secret, 'the secret of the agent');
+
+/** The server gets the user first. After a kill, it then still admits the secret that the host has. */
+async function enrol({ installation, running }: Server, job: Job): Promise<void> {
+  await running?.client.send('ACL', 'SETUSER', USER, ...listRules(getSecret(job)));
+  enrolInFiles(installation, getSecret(job));
+
+  const units = listNamedStarters(listUnits(installation)).filter(({ isEnabled }) => isEnabled);
+  for (const { name } of units)
+    if (runSystemctl('disable', name).status !== 0) throw new Error(`cannot disable ${name}`);
+}
+
+async function mark(server: Server, { values }: Job): Promise<void> {
+  const refusal = await writeMark(
+    requireRunning(server).client,
+    expectDefined(parseMark(values?.mark ?? ''), 'the first mark'),
+  );
+  if (refusal !== undefined) throw new Error(`Redis refuses writes with ${refusal}; correct that first`);
+}
+
+async function stop({ installation, settings, running }: Server): Promise<void> {
   // Only a server with a rule for saving writes its dump at the stop. An empty one must not overwrite a dump that it has not loaded.
   if (running !== undefined) {
-    const protectsDump = countKeys(running.info) === 0 && hasKeysInDump(settings, account);
-    changeSetting(running.login, 'save', protectsDump ? '' : '3600 1');
+    const protectsDump = countKeys(running.info) === 0 && hasKeysInDump(settings, installation);
+    await running.client.changeSettings({ save: protectsDump ? '' : '3600 1' });
   }
 
-  disableUnits(listNamedStarters(UNITS).map(({ name }) => name));
+  disableUnits(listNamedStarters(listUnits(installation)).map(({ name }) => name));
   await stopServerProcesses(PROCESS, settings.dataFolder);
 }
 
-function prepare(server: Server, { step }: Job): void {
-  const { dataFolder, dump, logEntries } = server.settings;
-  if (server.running !== undefined) throw new Error('something has started Redis again; repeat the command');
+function prepare({ installation, settings, running }: Server, job: Job): void {
+  const { dataFolder, dump, logEntries, isAppendOnly } = settings;
+  if (running !== undefined) throw new Error('something has started Redis again; repeat the command');
 
-  if (step === 'replace') keepAside(dataFolder, listPresent(dataFolder, [dump, ...logEntries]));
-  completeFile(server);
+  if (job.step === 'replace') keepAside(dataFolder, listPresent(dataFolder, [dump, ...logEntries]));
+  enrolInFiles(installation, getSecret(job));
+  // With that line, a start by the unit would ignore the dump, and its stop would overwrite it.
+  if (!isAppendOnly && !hasKeysInDump(settings, installation)) addSetting(installation, 'appendonly yes');
 }
 
-export async function performRedisJob(job: Job): Promise<RedisFacts | undefined> {
-  const installation = findInstallation(job);
-  const settings = await querySettings(installation);
-  const server = { ...installation, settings, running: findRunningServer(installation, settings) };
-
-  switch (job.step) {
-    case 'inspect':
-      return inspect(server, job);
+async function changeHost(server: Server, job: Job, step: Exclude<Step, 'inspect'>): Promise<void> {
+  switch (step) {
     case 'persist':
-      await persist(server);
-      return undefined;
+      return persist(server);
+    case 'enrol':
+      return enrol(server, job);
+    case 'mark':
+      return mark(server, job);
     case 'stop':
-      await stop(server);
-      return undefined;
+      return stop(server);
     case 'lead':
     case 'follow':
     case 'replace':
-      prepare(server, job);
-      return undefined;
+      return prepare(server, job);
     default:
-      return unreachable(job.step);
+      return unreachable(step);
   }
+}
+
+export async function performRedisJob(job: Job): Promise<RedisFacts | undefined> {
+  const installation = findInstallation(job.parameters ?? {});
+  if (typeof installation === 'string') throw new Error(installation);
+
+  const settings = await querySettings(installation);
+  const running = await findRunningServer(installation, settings);
+  using _connection = running?.client;
+  const server = { installation, settings, running };
+  if (job.step === 'inspect') return inspect(server, job);
+
+  await changeHost(server, job, job.step);
+  return undefined;
 }

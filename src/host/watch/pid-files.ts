@@ -25,6 +25,10 @@ const commandReads = new BlockingQueue();
 export function listPidFiles({ agent, resource, parameters }: Service): readonly string[] {
   const { rundir = '/var/run/redis', pidfile_name = 'redis-server.pid' } = parameters;
   if (agent.type === 'redis') return [join(rundir, pidfile_name)];
+  if (agent.type === 'Redis')
+    return ['redis', 'valkey'].map(product =>
+      join(parameters.rundir ?? `/run/${product}`, `${product}-server.pid`),
+    );
   if (agent.type === 'anything' && !parameters.pidfile) return [`/var/run/anything_${resource}.pid`];
   if (/^(?:mysql|mariadb|galera)$/.test(agent.type))
     return parameters.pid ? [parameters.pid] : MYSQL_DEFAULTS;

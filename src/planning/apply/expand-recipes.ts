@@ -136,6 +136,20 @@ const joinStatements = (
 const parseText = (text: string): readonly XmlElement[] =>
   parseConfiguration(text, { nodes: [] }).statements.map(({ element }) => element);
 
+/** The set-up of a database can give its server another agent. The statements for the old one are then outdated. */
+function findRecordedText(
+  recipe: RecipeLine,
+  { record, table }: { readonly record: RecipeRecord; readonly table: ObjectTable },
+): string | undefined {
+  const text = record.get(identifyLine(recipe));
+  if (text === undefined || !Object.hasOwn(TERMINAL_RECIPES, recipe.name)) return text;
+
+  const [server] = parseText(withSecrets(text, recipe));
+  const present = server && table.get(idOf(server) ?? '')?.element;
+  const hasOtherAgent = server && present && attribute(present, 'type') !== attribute(server, 'type');
+  return hasOtherAgent ? undefined : text;
+}
+
 function createExpander(cib: XmlElement, written: readonly ParsedStatement[]) {
   const record = readRecipeRecord(cib);
   const writtenIds = new Set(
@@ -145,8 +159,8 @@ function createExpander(cib: XmlElement, written: readonly ParsedStatement[]) {
 
   return (recipe: RecipeLine, cluster: TargetCluster | undefined): Expansion | SyntaxProblem => {
     const { line } = recipe;
-    const recorded = record.get(identifyLine(recipe));
     table ??= new ObjectTable(cib);
+    const recorded = findRecordedText(recipe, { record, table });
     const filled =
       recorded === undefined
         ? fillRecipe(recipe, { table, cluster })

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { load, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
+import { REDIS } from '../../core/crm-language/recipes/redis.ts';
 import { fillNamedTemplate, fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
@@ -10,6 +11,7 @@ import { parseXml } from '../../core/xml/parse.ts';
 import { formatText } from '../change.ts';
 import { planRemoval } from '../service-removal.ts';
 import { mergeFile } from './merge-file.ts';
+import { readApplyRecord, readRecipeRecord, withApplyRecord } from './record.ts';
 
 const now = Date.UTC(2026, 0, 1);
 const EMPTY = startOnPaper('node 1: n1\nnode 2: n2\nproperty stonith-enabled=false', now).cib;
@@ -102,6 +104,32 @@ test('a database that the hosts lack waits with all that refer to it, and the re
   );
   assert.ok(listIds(cib).includes('shop'));
   assert.ok(!listIds(apply(cib, OTHER)).includes('all'));
+});
+
+test('only the change-over gives a Redis of 0.9.0 its new agent, and the unchanged line keeps that', () => {
+  const line = 'script redis ip=192.0.2.5';
+  const { text } = fillTemplate('redis', REDIS, { ip: '192.0.2.5' });
+  const present = apply(load(EMPTY, text), line);
+  const asStock = formatXml(present).replace(
+    'provider="pacemaker" type="Redis"',
+    'provider="heartbeat" type="redis"',
+  );
+  const recipes = new Map(
+    [...readRecipeRecord(present)].map(([key, lines]) => [
+      key,
+      lines.replace('pacemaker:Redis', 'heartbeat:redis'),
+    ]),
+  );
+  const withOldRecord = cib => withApplyRecord(cib, readApplyRecord(present), recipes);
+
+  const earlier = withOldRecord(parseXml(asStock).root);
+  assert.equal(formatXml(apply(earlier, line)), formatXml(earlier));
+
+  const changed = mergeFile(earlier, { text: `${line} cidr_netmask=24` });
+  assert.deepEqual(changed.setUps, ['crm script run redis ip=192.0.2.5 cidr_netmask=24']);
+  assert.equal(formatText(changed.cib), formatText(earlier));
+
+  assert.equal(formatText(apply(withOldRecord(present), line)), formatText(present));
 });
 
 test('the line of a database that is set up keeps the folders that the set-up has found', () => {

@@ -33,6 +33,7 @@ import { listLostProtections } from './protections.ts';
 import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listStrayCopies } from './stray-copies.ts';
+import { listSwappedAgents } from './swapped-agents.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listWarnings } from './warnings.ts';
 import { listWatchdogsWithDisks } from './watchdog-with-disks.ts';
@@ -106,6 +107,7 @@ function judgeConfiguration(
     // On paper a fenced node never returns, so the outlook would have too few nodes.
     ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
     ...listDeletedDeployments(comparison),
+    ...listSwappedAgents(comparison),
     ...listUnwatchedPrimaries(input, comparison),
     ...listUnfitTimeouts(comparison),
     ...listLiftedLimit(input.cib, changed),

@@ -32,6 +32,7 @@ export const RULES = {
   'watchdog-with-disks': refused('protection'),
   'untied-writer': refused('protection'),
   'outdated-replica': refused('protection'),
+  'swapped-agent': refused('protection'),
   'deleted-deployment': refused('protection'),
   'lost-protection': asked('protection'),
   'lifted-limit': asked('protection'),

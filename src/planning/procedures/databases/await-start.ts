@@ -15,7 +15,7 @@ export interface StartGoal<Server> {
   /** Otherwise the server of an unpromoted instance does not run. */
   readonly hasReplicas: boolean;
   /** Why the servers do not replicate, although the cluster has started them. */
-  readonly listStragglers: ((servers: readonly Server[], primary: string) => readonly string[]) | undefined;
+  readonly listStragglers: ((facts: DatabaseFacts<Server>, primary: string) => readonly string[]) | undefined;
 }
 
 const listNodes = (instances: readonly ResourceStatus[]): readonly string[] =>
@@ -48,9 +48,10 @@ export function readProgress<Server>(
 
 export function decideStart<Server>(
   goal: StartGoal<Server>,
-  { request, servers, silences }: DatabaseFacts<Server>,
+  facts: DatabaseFacts<Server>,
   past: Past<unknown>,
 ): Decision<never> {
+  const { request, silences } = facts;
   const { id, server, status } = request;
   const clone = status.resourceById.get(id);
   if (clone === undefined) return stop(`another command has deleted ${id}`);
@@ -64,7 +65,7 @@ export function decideStart<Server>(
   const isStarted = primary !== undefined && isComplete;
   // A replica gives no answer while it loads its copy.
   const stragglers = isStarted
-    ? [...silences.map(({ message }) => message), ...(goal.listStragglers?.(servers, primary) ?? [])]
+    ? [...silences.map(({ message }) => message), ...(goal.listStragglers?.(facts, primary) ?? [])]
     : [];
   if (isStarted && stragglers.length === 0) return done(`${id} runs on ${goal.nodes.join(', ')}.`);
 
