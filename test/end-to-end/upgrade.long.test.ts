@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { listPreviousNodes } from '../../src/core/previous-release/misread-changes.ts';
+import { parseXml } from '../../src/core/xml/parse.ts';
 import { buildRelease, PREVIOUS } from '../lab/releases.ts';
 import { Installation } from './installation.ts';
 import { OperationJournal } from './operation-journal.ts';
@@ -10,7 +12,6 @@ import { RunningDemo } from './running-demo.ts';
 
 const GRACE_PERIOD_MS = 10_000;
 const EXECUTOR_RESTART_MS = 5000;
-const PREVIOUS_DC = new RegExp(`name="dc-version" value="[^"]*${PREVIOUS.version}`);
 
 const hasRelease =
   spawnSync('git', ['cat-file', '-e', PREVIOUS.commit], { cwd: import.meta.dirname }).status === 0;
@@ -37,6 +38,13 @@ test(
     }
   },
 );
+
+/** By the protocol: until its release, this tree has the version of the release before. */
+async function countPreviousNodes(demo: RunningDemo): Promise<number> {
+  const parsed = parseXml(await demo.runTool('cibadmin', ['-Q']));
+  assert.ok(parsed.ok);
+  return listPreviousNodes(parsed.root).length;
+}
 
 async function replacePacemakerds({
   context,
@@ -66,7 +74,7 @@ async function replacePacemakerds({
     const dc = await demo.findDc();
     const webServer = demo.findWebServer();
     assert.ok(webServer !== undefined);
-    assert.match(await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']), PREVIOUS_DC);
+    assert.equal(await countPreviousNodes(demo), demo.nodes.length);
     installation.switchVersion();
     const statistics = await journal.expectNoInterruption(async () => {
       for (const node of [...demo.nodes.filter(name => name !== dc), dc]) {
@@ -78,7 +86,7 @@ async function replacePacemakerds({
         );
       }
     }, EXECUTOR_RESTART_MS);
-    assert.doesNotMatch(await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']), PREVIOUS_DC);
+    assert.equal(await countPreviousNodes(demo), 0);
     assert.deepEqual(demo.findWebServer(), webServer);
     context.diagnostic(
       `${statistics.monitors} monitors, ${statistics.maxPause.toFixed(0)} ms between two at most`,
