@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import {
   formatDevice,
   formatPrimitive,
   readStatedCluster,
 } from '../../../test/support/clusters/stated-cluster.ts';
+import { instant } from '../base/time.ts';
 import { predictFailovers } from './failover-times.ts';
 
 const corosync = {
@@ -43,6 +45,16 @@ test('a service has no failover time if its node cannot be fenced, or no other n
       { resource: 'disk', node: 'n1' },
       { resource: 'web', node: 'n1' },
     ]);
+});
+
+test('a primary needs no failover if another node has one, too', () => {
+  const predictWith = (count: number) => {
+    const text = `node 1: a attributes master-db=1\nnode 2: b attributes master-db=1\nproperty stonith-enabled=false
+primitive db galera\nclone dbs db meta promotable=true promoted-max=${count} clone-max=${count}`;
+    return predictFailovers(startOnPaper(text, instant(Date.UTC(2026, 0, 1))), { corosync });
+  };
+  assert.deepEqual(predictWith(2), []);
+  assert.equal(predictWith(1).length, 1);
 });
 
 function predictSlowest(facts, times = {}) {

@@ -1,6 +1,7 @@
 /** Predicts how long each service is away after the loss of its node, and after a failure of its own. */
 
 import { lookUp } from '../base/table.ts';
+import { listLeaves } from '../health/copies.ts';
 import { findMonitorInterval } from '../health/recommendations.ts';
 import {
   findWatchdogWait,
@@ -65,6 +66,15 @@ const isService = (resource: ResourceStatus): boolean =>
   !resource.flags.fenceDevice &&
   (resource.role === 'Promoted' || resource.flags.unique || getTopResource(resource).kind !== 'clone');
 
+/** As in a Galera, whose other servers accept the writes already. */
+function hasOtherPrimary(service: ResourceStatus, node: string): boolean {
+  const isOtherPrimary = (instance: ResourceStatus): boolean =>
+    instance.role === 'Promoted' &&
+    getDisplayId(instance) === getDisplayId(service) &&
+    instance.activeOn.some(({ name, online }) => online && name !== node);
+  return service.role === 'Promoted' && listLeaves(getTopResource(service)).some(isOtherPrimary);
+}
+
 function predictForNode(
   status: ClusterStatus,
   { name: node, activeResources }: NodeStatus,
@@ -91,13 +101,14 @@ function predictForNode(
     ...listTimeouts(recovery),
     ' stonith': delayMs + getFencingLimit(status, node, times),
   });
-  return activeResources.filter(isService).map(service => {
+  return activeResources.filter(isService).flatMap(service => {
     const resource = getDisplayId(service);
     const isEnd = (action: TimedAction): boolean =>
       action.operation === (service.role === 'Promoted' ? 'promote' : 'start') &&
       [action.resource, stripInstanceNumber(action.resource)].includes(resource);
     const [early, late] = [expected.findLast(isEnd), slowest.findLast(isEnd)];
-    if (early === undefined || late === undefined) return { resource, node };
+    if (early === undefined || late === undefined)
+      return hasOtherPrimary(service, node) ? [] : { resource, node };
     const expectedMs =
       detectionMs + getVoteDelay(times) + getEnd(early) + getQueueTime(expected, early, limits);
     const slowestMs = detectionMs + quorumDeviceMs + getEnd(late) + getQueueTime(slowest, late, limits);
