@@ -38,6 +38,7 @@ import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } f
 import { findHeaderMistake, lacksEnvInterpreter } from './script-header.ts';
 import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
 import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
+import { ServerLogs } from './server-logs.ts';
 import { rejectOnAbort, Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
 import { checkNode, reloadUnit } from './unit-tasks.ts';
@@ -112,6 +113,7 @@ export class AgentRunner {
   readonly #running = new Map<EffectId, RunningAction>();
   readonly #metadata = new MetadataCache();
   readonly #outputs = new AgentOutputs();
+  readonly #serverLogs = new ServerLogs();
   /** The agents of the standard `service` that were a systemd unit at their last action. */
   readonly #serviceUnits = new Set<string>();
   readonly #recorder: FlightRecorder;
@@ -242,7 +244,7 @@ export class AgentRunner {
     return refuseTask('failed', `${resource} is no unit of systemd on this host`);
   }
 
-  /** Returns the journal of a unit, or else the last outputs of the agent. Never rejects. */
+  /** Returns the journal of a unit, or else the last outputs of the agent and the log of its MariaDB. Never rejects. */
   async readLog(source: TaskSubject): Promise<TaskAnswer> {
     const signal = AbortSignal.timeout(TASK_TIMEOUTS_MS.log.host);
     const answer = await rejectOnAbort(this.#readLog(source, signal), signal).catch(error =>
@@ -259,7 +261,8 @@ export class AgentRunner {
   async #readLog({ resource, agent }: TaskSubject, signal: AbortSignal): Promise<TaskAnswer> {
     const resolved = agent && (await findAgent(check => resolveAgent(agent, this.#options.folders, check)));
     if (resolved?.kind === 'systemd') return this.#systemd.readLog(resolved.unit, signal);
-    return { kind: 'log', lines: this.#outputs.listLines(resource), isCut: false };
+    const lines = [...this.#outputs.listLines(resource), ...(await this.#serverLogs.listLines(resource))];
+    return { kind: 'log', lines, isCut: false };
   }
 
   /** Whether an agent has exited, and its event is not posted yet. */
@@ -344,6 +347,7 @@ export class AgentRunner {
     const { post, spawner } = this.#options;
     const { log, variables, close } = this.#openLog(call);
     log?.watchErrors(call.resource);
+    if (call.action !== 'meta-data') this.#serverLogs.record(call);
     const handlers: ExitHandlers = {
       exited: async result => {
         const explained = await markMissingInterpreter(await addHeaderMistake(result, program), program);

@@ -140,3 +140,16 @@ test('the log names the signal that has ended the action meta-data', () => {
   bench.feed({ kind: 'exited', effect: 1, signal: 'SEGV', stdout: '', stderr: '' });
   assert.match(bench.messages.join(), /meta-data was ended by signal SEGV/);
 });
+
+test('a refused login is the reason of a failed monitor of Galera, and not its "Unknown state"', () => {
+  const stderr = `ERROR 1045 (28000): Access denied for user 'root'@'localhost' (using password: NO)
+ocf-exit-reason:local node <a> is started, but not in primary mode. Unknown state.`;
+  const readReason = (type: string) =>
+    interpretExit(
+      { agent: { standard: 'ocf', provider: 'heartbeat', type }, operation: 'monitor' },
+      { status: 1, stdout: '', stderr },
+    ).exitReason;
+
+  assert.match(readReason('galera'), /^the agent cannot log in to MariaDB: Access denied for user 'root'/);
+  assert.match(readReason('Dummy'), /Unknown state/);
+});

@@ -196,14 +196,27 @@ export const isActive = ({ status, exitStatus }: Outcome): boolean =>
 /** The library of the fence agents prints this line after most errors. */
 const USAGE_HINT = "Please use '-h' for usage";
 
+/** The errors of MariaDB's client for a wrong password, a locked or expired account, and too many connections. */
+const REFUSED_LOGIN = /^ERROR (?:1040|1045|1698|1820|1862|4150|4151)\b[^:]*: (.+)/m;
+
+/** After a refused login, the agent of Galera prints only that its server is "not in primary mode". */
+function findRefusedLogin({ type }: AgentOperation['agent'], stderr: string): string | undefined {
+  const error = type === 'galera' ? REFUSED_LOGIN.exec(stderr)?.[1] : undefined;
+  return error && cleanLine(`the agent cannot log in to MariaDB: ${error}`);
+}
+
 /** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
 function readExitReason(
-  { agent: { standard }, operation }: AgentOperation,
+  { agent, operation }: AgentOperation,
   { stderr, status = 0 }: AgentExit,
   exitStatus: number,
 ): string | undefined {
   const printed = findPrintedReason(stderr);
-  if (printed !== undefined || REGULAR_STATUSES.includes(exitStatus)) return printed;
+  if (REGULAR_STATUSES.includes(exitStatus)) return printed;
+  const reason = findRefusedLogin(agent, stderr) ?? printed;
+  if (reason !== undefined) return reason;
+
+  const { standard } = agent;
   const errorLines = listLastLines(stderr, EXAMINED_LINES);
   return standard === 'stonith'
     ? errorLines.findLast(line => !line.includes(USAGE_HINT))?.trim()
