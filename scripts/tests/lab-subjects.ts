@@ -24,6 +24,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'fencing-health': 0.5,
   'fencing-manual': 2.5,
   'first-cluster': 1,
+  'galera-access': 5,
   'galera-set-up': 7,
   gate: 4,
   git: 1,
@@ -116,7 +117,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ],
   [
     'src/databases src/crmsh/databases src/planning/procedures/databases',
-    'redis-set-up galera-set-up postgresql-set-up',
+    'redis-set-up galera-access galera-set-up postgresql-set-up',
   ],
   ['src/core/redis src/databases/redis agents/ocf/pacemaker/Redis', 'redis-life redis-set-up'],
   ['src/crmsh/postgresql', 'postgresql-set-up postgresql-restart'],

@@ -4,6 +4,7 @@ import { type Failure, failWith, isExpectedFailure } from '../core/base/failure.
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { type FoundHarm, type Job, type Report, splitJob } from '../core/messages/inspection.ts';
 import { decodeTaskAnswer } from '../core/messages/node-tasks.ts';
+import { dropCommonData } from '../core/model/galera.ts';
 import { isHostHarm } from '../core/model/harms.ts';
 import { nodeName } from '../core/model/names.ts';
 import type { Inspection } from '../planning/agents/candidates.ts';
@@ -78,16 +79,17 @@ async function inspectNode(
   return Array.isArray(bySsh) ? bySsh : reports;
 }
 
-type NodeHarm = Omit<FoundHarm, 'cause'> & { readonly node: string; readonly cause: Cause };
+type NodeHarm = Omit<FoundHarm, 'cause'> & { readonly node: string; readonly cause: string };
+
+const toCause = (cause: string): Cause =>
+  isHostHarm(cause) || cause === 'silent-host' ? cause : 'host-harm';
 
 function listHarms(
   { node, isDown, candidates }: Inspection,
   reports: readonly Report[] | Failure | undefined,
 ): readonly NodeHarm[] {
   if (reports !== undefined && !isExpectedFailure(reports))
-    return reports
-      .flatMap(({ harms }) => harms)
-      .map(({ cause = '', ...harm }) => ({ ...harm, node, cause: isHostHarm(cause) ? cause : 'host-harm' }));
+    return reports.flatMap(({ harms }) => harms).map(({ cause = '', ...harm }) => ({ ...harm, node, cause }));
 
   // The silent host may be the one whose boot would start a second copy.
   const resource = candidates[0]?.id;
@@ -140,7 +142,7 @@ async function inspectNodes(client: InspectionClient, changes: AgentChanges) {
   const ofThisHost = await runInParts(job, async part => client.inspectThisHost?.(part));
 
   return {
-    harms: answers.flatMap(({ inspection, reports }) => listHarms(inspection, reports)),
+    harms: dropCommonData(answers.flatMap(({ inspection, reports }) => listHarms(inspection, reports))),
     hosts: [...hosts, ...listTested('this host', ofThisHost).map(host => ({ ...host, isStandIn: true }))],
   };
 }
@@ -156,7 +158,7 @@ export async function inspectChange(
   const missingAlerts = changes.alerts.filter((_, i) => !arePrograms[i]);
   return [
     ...mergeLines(harms).map(({ cause, resource, nodes, text }) =>
-      createFinding(cause, { object: resource, message: `${nodes}: ${text}` }),
+      createFinding(toCause(cause), { object: resource, message: `${nodes}: ${text}` }),
     ),
     ...judgeTests(changes, hosts),
     ...missingAlerts.map(({ id, path }) =>

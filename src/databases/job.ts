@@ -20,6 +20,8 @@ export interface Job {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The same for all hosts, so that the digests of their passwords can be compared. */
   readonly salt: string;
+  /** The names of the nodes of the cluster. */
+  readonly nodes?: readonly string[];
   /** Further values that a step needs, from the facts of all hosts. */
   readonly values?: Readonly<Record<string, string | undefined>> | undefined;
 }

@@ -388,8 +388,11 @@ for (const [title, configuration, host, expected] of [
   ['auto for another database', `${DATABASE}2`, postgresql('auto'), NONE],
   [
     'an unknown name',
-    'primitive db galera wsrep_cluster_address="gcomm://a,b:4567,10.0.0.3"',
-    { shell: 'getent() { [ $2 = a ]; }' },
+    'primitive db galera wsrep_cluster_address="gcomm://a,b:4567,10.0.0.3" check_user=watch',
+    {
+      shell:
+        'getent() { [ $2 = a ]; }; setpriv() { :; }; my_print_defaults() { echo --wsrep_sst_method=rsync; }',
+    },
     /^.*name b does not resolve.*\n$/,
   ],
   [

@@ -7,6 +7,7 @@ import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
 import { checkConnectionResets } from './connection-resets.ts';
 import { checkDrbdFencing } from './drbd.ts';
+import { checkGaleraAccess } from './galera.ts';
 import { checkAddresses } from './network.ts';
 import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
@@ -28,6 +29,7 @@ const CHECKS = {
   nfs: checkNfsInitScript,
   logins: checkMigrationLogins,
   names: checkGaleraNames,
+  galera: checkGaleraAccess,
   redis: checkAppendOnlyFile,
   redisPassword: checkQuotedPassword,
   owners: probeOwners,

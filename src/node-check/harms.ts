@@ -8,6 +8,7 @@ import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
 import { LOGIN_SECONDS, runChecks } from './check-services.ts';
 import { checkDrbdFencing } from './drbd.ts';
+import { checkGaleraAllowlist, checkGaleraData } from './galera.ts';
 import { checkHiddenFiles } from './hidden-files.ts';
 import { Inquiry } from './inquiry.ts';
 import { findLeftFiles } from './left-files.ts';
@@ -35,6 +36,8 @@ const CHECKS: Readonly<Record<Exclude<HostHarm, 'boot-mount' | 'left-files'>, re
   'other-export': [checkOtherExports],
   'local-database': [checkLocalDatabases],
   'loopback-database': [checkDatabaseListeners],
+  'own-databases': [checkGaleraData],
+  'locked-out-node': [checkGaleraAllowlist],
 };
 
 const NO_LAYOUT: Layout = { services: [], clones: [] };
@@ -81,7 +84,7 @@ async function findHarms(
 }
 
 const withCause = (cause: string, check: Check | undefined): Check | undefined =>
-  check && { ...check, read: output => check.read(output).map(([id, result]) => [id, { ...result, cause }]) };
+  check && { ...check, read: output => check.read(output).map(([id, result]) => [id, { cause, ...result }]) };
 
 /** Changes nothing on the host. Fails if an answer about a harm is missing. */
 export async function inspectHost(

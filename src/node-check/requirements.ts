@@ -30,6 +30,8 @@ export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
   nfs: 'an init script that makes the stop of an NFS server fail',
   logins: 'an `ssh` for a live migration that fails or asks a question',
   names: 'a name in `wsrep_cluster_address` of Galera that does not resolve',
+  galera:
+    'a server of Galera whose allowlist is empty or lacks a node, whose agent logs in as root, or that copies with the default rsync',
   redis: 'a primary of Redis that runs without `appendonly`',
   redisPassword: 'a password of Redis in quotes, with which its agent cannot log in',
   owners: 'other numbers for the account of `mysql` or `pgsql` on a shared disk',

@@ -120,10 +120,9 @@ testOnHosts(
     });
 
     await context.test(
-      'a server leaves its Galera by the named command, and a password of root needs a login',
+      'a server leaves its Galera by the named command, and root can have a password',
       async () => {
         const command = `${SET_UP} primary=node1 replace=node2`;
-        await hosts.execute('node1', `mariadb -e "CREATE USER USER@localhost IDENTIFIED BY 'secret'"`);
         await deleteService(hosts);
         const output = await refuse(hosts, command, /node2 is in one Galera with node1/);
         await hosts.execute('node1', listRemedies(output, 'rm ')[0]?.[1] ?? '');
@@ -133,14 +132,9 @@ testOnHosts(
           `sed -i s/wsrep_on=ON/wsrep_on=OFF/ ${SETTINGS}/99-galera.cnf; systemctl start mariadb
         sed -i s/wsrep_on=OFF/wsrep_on=ON/ ${SETTINGS}/99-galera.cnf; mariadb -e "ALTER USER root@localhost IDENTIFIED BY 'root'"`,
         );
-        const ofLogin = await refuse(hosts, command, /agent cannot log in/);
-        for (const node of hosts.names)
-          await followRemedies(hosts, ofLogin.replaceAll('node1', node), '(umask');
-
         await hosts.execute('node1', command);
         assert.deepEqual((await hosts.executeOnAll(`${COUNT} -proot`)).map(Number), [1001, 1001]);
         await deleteService(hosts);
-        await hosts.executeOnAll('rm /etc/default/clustercheck');
       },
     );
 
@@ -173,5 +167,5 @@ testOnHosts(
       },
     );
   },
-  ['/usr/lib/galera/libgalera_smm.so', '/usr/sbin/mariadbd', '/usr/bin/rsync'],
+  ['/usr/lib/galera/libgalera_smm.so', '/usr/sbin/mariadbd', '/usr/bin/mariadb-backup'],
 );

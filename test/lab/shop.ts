@@ -12,7 +12,7 @@ export const NEEDED_FILES = [
   '/usr/sbin/mariadbd',
   '/usr/bin/redis-server',
   '/usr/sbin/nginx',
-  '/usr/bin/rsync',
+  '/usr/bin/mariadb-backup',
   '/usr/bin/ping',
 ];
 export const SLOW_MS = 600_000;

@@ -23,14 +23,14 @@ import { attribute, child, childrenNamed, element, type XmlElement } from '../xm
 export const INSPECTED_PARAMETERS: readonly string[] = [
   ...['ip', 'ipv6addr', 'network_namespace', 'lvs_support'],
   ...['device', 'directory', 'drbd_resource', 'drbdconf'],
-  ...['config', 'configfile', 'datadir', 'pgdata'],
+  ...['config', 'configfile', 'datadir', 'pgdata', 'wsrep_cluster_address'],
   ...['nfs_shared_infodir', 'nfs_init_script'],
 ];
 
 /** The same for a tested service. */
 export const TESTED_PARAMETERS: readonly string[] = [
   ...INSPECTED_PARAMETERS,
-  ...['nic', 'cidr_netmask', 'wsrep_cluster_address', 'user', 'pgdba'],
+  ...['nic', 'cidr_netmask', 'user', 'pgdba'],
   ...['migration_transport', 'migration_user', 'remoteuri'],
 ];
 

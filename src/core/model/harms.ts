@@ -30,6 +30,8 @@ const OF_HOSTS = {
   'other-export': 'a host has the folder in /etc/exports, which would admit further clients',
   'local-database': 'MariaDB or MySQL runs on a host, or the disk would hide its databases',
   'loopback-database': 'MariaDB or MySQL listens only on the loopback, so no client would reach its address',
+  'own-databases': 'a host has databases outside of the Galera, which its first copy would delete',
+  'locked-out-node': 'the allowlist of a Galera lacks the address of one of its nodes',
 } as const;
 
 /** The set-ups of the databases ask their servers for these: `crmsh/databases` and `crmsh/postgresql`. No option forces them. */
@@ -40,7 +42,8 @@ const OF_SET_UPS = {
   'ignored-dump': 'the keys of the primary are only in a dump, and no running server has loaded them',
   'closed-redis': 'Redis does not admit other hosts, or the nodes have different passwords or ports',
   'unreplicated-table': 'a table has the engine MyISAM or Aria, whose writes Galera does not replicate',
-  'missing-galera': 'MariaDB lacks the settings for Galera',
+  'missing-galera':
+    'MariaDB lacks the settings for Galera, or a host lacks mariadb-backup or the address of a node',
 } as const;
 
 export type ConfigurationHarm = keyof typeof OF_CONFIGURATION;

@@ -65,7 +65,7 @@ settings. Without -N, further hosts may have joined.`,
       },
     },
     join: {
-      usage: '[-c HOST] [-i INTERFACE …] [-y] [-F] [--erase]',
+      usage: '[-c HOST] [-i INTERFACE …] [-y] [-F] [--erase] [replace=NAME]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
       disturbsProcedures: false,
@@ -75,6 +75,7 @@ settings. Without -N, further hosts may have joined.`,
 -F, --force                also join a cluster with services that could not fence this host
 --erase                    delete a cluster with resources that this host has, and stop its services here
 --use-ssh-agent            create no ssh keys: an agent has those of the administrator
+replace=NAME               if a Galera lists this host, NAME: move its own databases aside
 
 Several hosts can run this command at the same time. They join one after the other.
 On a node of that cluster, running or stopped, it changes nothing.`,

@@ -2,13 +2,13 @@
 import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import { isLocalOnly, listGaleraNodes } from '../../core/model/galera.ts';
 import type { GaleraFacts } from '../../databases/galera/steps.ts';
 import type { Request } from './request.ts';
 import type { Choice, Server } from './servers.ts';
 
-type MariaDb = Server<GaleraFacts>;
+export type MariaDb = Server<GaleraFacts>;
 
-const USUAL_DATA_FOLDER = '/var/lib/mysql';
 const USUAL_SOCKET = /^(?:\/var)?\/run\/mysqld\/mysqld\.sock$/;
 const SETTINGS_FILE = '/etc/mysql/mariadb.conf.d/99-galera.cnf';
 const MEGABYTE = 2 ** 20;
@@ -24,13 +24,27 @@ function listMembers(server: MariaDb, servers: readonly MariaDb[]): readonly Mar
   return isSplit || related.length === 0 ? [server] : related;
 }
 
-function listSettingObstacles(
-  { name, options, hasProvider, hasRsync }: MariaDb,
+/** The addresses from which the servers connect to each other. */
+export function listAddresses(servers: readonly MariaDb[]): readonly string[] {
+  const addresses = servers.flatMap(({ sourceAddresses, nodeAddresses }) => [
+    ...sourceAddresses,
+    ...servers.flatMap(({ name }) => nodeAddresses[name] ?? []).filter(address => !isLocalOnly(address)),
+  ]);
+  return [...new Set(addresses)].sort();
+}
+
+export function listSettingObstacles(
+  { name, options, hasProvider, missingPackage, nodeAddresses }: MariaDb,
   address: string,
 ): readonly string[] {
-  const usesRsync = (options.wsrep_sst_method ?? 'rsync') === 'rsync';
-  if (usesRsync && !hasRsync)
-    return [`${name}: Galera copies a database with rsync; "apt-get install rsync" installs it`];
+  if (missingPackage !== undefined)
+    return [
+      `${name}: Galera copies a database with ${missingPackage}; "apt-get install ${missingPackage}" installs it`,
+    ];
+
+  // The allowlist would lack that node.
+  const unknown = listGaleraNodes(address).find(node => !nodeAddresses[node]?.length);
+  if (unknown !== undefined) return [`${name}: the name ${unknown} does not resolve; add it to /etc/hosts`];
 
   // Galera takes its own address from `bind-address`, if it has none.
   const hasOnlyLoopback =
@@ -63,7 +77,7 @@ function listTableObstacles({ name, unreplicatedTables: tables }: MariaDb): read
 function listPlaceObstacles(server: MariaDb, first: MariaDb): readonly string[] {
   return (['datadir', 'socket'] as const)
     .filter(key =>
-      key === 'datadir' ? server.dataFolder !== first.dataFolder : server.options[key] !== first.options[key],
+      key === 'datadir' ? server.dataFolder !== first.dataFolder : server.socket !== first.socket,
     )
     .map(
       key =>
@@ -74,6 +88,16 @@ function listPlaceObstacles(server: MariaDb, first: MariaDb): readonly string[] 
 function describeMissingPrimary(servers: readonly MariaDb[]): string {
   const example = `primary=NODE replace=${servers.length > 2 ? 'NODE,NODE' : 'NODE'}`;
   return `${joinNames(servers, ', ')} are not one Galera yet, and all servers become copies of the first one; add "${example}": the node whose databases count, and the others, whose data are moved aside`;
+}
+
+export function describeMissingRoom(
+  { name, dataFolder, freeBytes }: MariaDb,
+  source: MariaDb,
+): readonly string[] {
+  if (freeBytes >= source.dataBytes) return [];
+  return [
+    `${name}: ${dataFolder} has no room for the ${Math.ceil(source.dataBytes / MEGABYTE)} MB of ${source.name} beside the present data; free some space there`,
+  ];
 }
 
 function listDataObstacles(
@@ -87,7 +111,7 @@ function listDataObstacles(
   const strangers = servers.filter(server => !members.includes(server) && server.hasData);
   const values = `primary=${source.name}${strangers.length === 0 ? '' : ` replace=${joinNames(strangers, ',')}`}`;
   return servers.flatMap(server => {
-    const { name, freeBytes, dataFolder } = server;
+    const { name, dataFolder } = server;
     const isMember = members.includes(server);
 
     // The first command is repeated after the deletion of the service. Since then, this server can have got the newest commits.
@@ -95,9 +119,7 @@ function listDataObstacles(
       return `${name} is in one Galera with ${source.name}, and can have newer commits; give only "${values}". If ${source.name} has run alone since, "rm ${source.dataFolder}/grastate.dat" there takes it out of that Galera`;
     if (strangers.includes(server) && !replaced.includes(name))
       return `${name} has other databases in ${dataFolder}, perhaps only those of the installation; "${values}" moves them aside`;
-    if (!isMember && freeBytes < source.dataBytes)
-      return `${name}: ${dataFolder} has no room for the ${Math.ceil(source.dataBytes / MEGABYTE)} MB of ${source.name} beside the present data; free some space there`;
-    return [];
+    return isMember ? [] : describeMissingRoom(server, source);
   });
 }
 
@@ -125,10 +147,8 @@ export function chooseGalera(
     ]),
   ];
 
-  const { dataFolder, options } = source;
-  const values = {
-    ...(dataFolder !== USUAL_DATA_FOLDER && { datadir: dataFolder }),
-    ...(options.socket !== undefined && !USUAL_SOCKET.test(options.socket) && { socket: options.socket }),
-  };
+  // The default of the agent need not be that of the server: new packages have /var/lib/mariadb.
+  const { dataFolder, socket } = source;
+  const values = { datadir: dataFolder, ...(!USUAL_SOCKET.test(socket) && { socket }) };
   return failWithAny(obstacles) ?? { leader: members.length > 1 ? undefined : source.name, values };
 }

@@ -1,13 +1,20 @@
 /** The parts of `crm script run galera` that Redis does not have. */
-import { type Failure, failWith } from '../../core/base/failure.ts';
-import { GALERA, listGaleraNodes } from '../../core/crm-language/recipes/galera.ts';
+import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { formatGaleraLocation, GALERA } from '../../core/crm-language/recipes/galera.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
-import type { GaleraFacts } from '../../databases/galera/steps.ts';
+import { listGaleraNodes } from '../../core/model/galera.ts';
+import { nodeName } from '../../core/model/names.ts';
+import type { GaleraFacts, GaleraStep } from '../../databases/galera/steps.ts';
+import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
+import { runGaleraJob } from '../hosts/galera-jobs.ts';
 import type { Session } from '../session/session.ts';
-import { chooseGalera } from './galera-choice.ts';
+import { configure, type Update } from './configure.ts';
+import { chooseGalera, listAddresses, type MariaDb } from './galera-choice.ts';
+import { addNodes, decideRepeat, describeRepeat, listRepeatObstacles } from './galera-repeat.ts';
+import { type DatabaseAccess, observeHosts, runDatabaseSteps } from './procedure.ts';
 import type { Host, Request } from './request.ts';
-import { findChangedValue } from './request-checks.ts';
-import type { DatabaseKind } from './servers.ts';
+import { createAccess, type DatabaseKind } from './servers.ts';
+import { watchStart } from './set-up.ts';
 
 const USUAL_FILE = /^\/etc\/(?:mysql\/)?my\.cnf$/;
 
@@ -26,18 +33,68 @@ function selectHosts(
   );
 }
 
-async function repeat(session: Session, request: Request, given: Values): Promise<true | Failure> {
-  if (request.replaced.length > 0 && request.primary === undefined)
+const createJobValues = ({ servers }: DatabaseFacts<MariaDb>) => ({
+  addresses: listAddresses(servers).join(),
+});
+
+const createRepeatAccess = (session: Session): DatabaseAccess<MariaDb, GaleraStep> => ({
+  ...createAccess(session, GALERA_KIND),
+  runStep: (facts, step, hosts) =>
+    runGaleraJob(session, hosts, {
+      step,
+      parameters: facts.request.parameters,
+      values: createJobValues(facts),
+    }),
+});
+
+async function repeat(
+  session: Session,
+  request: Request,
+  given: Values,
+  isPlan: boolean,
+): Promise<boolean | Failure> {
+  const { id, parameters } = request;
+  const present = parameters?.wsrep_cluster_address ?? '';
+  const address =
+    GALERA.parameters.wsrep_cluster_address?.type.read(given.wsrep_cluster_address ?? '', given) ?? present;
+  const missing = listGaleraNodes(present).find(name => !listGaleraNodes(address).includes(name));
+  if (missing !== undefined)
     return failWith(
-      `${request.id} exists, and its agent copies the data by itself: replace= is only for the first run`,
+      `${id} exists with ${missing} in wsrep_cluster_address; "crm configure edit" removes a node`,
     );
 
-  const present = request.parameters ?? {};
-  const changed = findChangedValue(request, GALERA, { given, present, keys: ['wsrep_cluster_address'] });
-  if (changed !== undefined) return failWith(changed);
+  const values = { ...given, wsrep_cluster_address: address };
+  const hosts = selectHosts(request, values);
+  if (isExpectedFailure(hosts)) return hosts;
+  const subject = { access: createRepeatAccess(session), request };
+  const facts = await observeHosts(subject, hosts);
+  const refusal = failWithAny(listRepeatObstacles(facts, address));
+  if (refusal !== undefined) return refusal;
 
-  session.writeLine(`${request.id} exists already, and keeps its data.`);
-  return true;
+  const hasNewNodes = hosts.length > listGaleraNodes(present).length;
+  const update: Update = {
+    change: cib => (hasNewNodes ? addNodes(cib, request, address) : cib),
+    text: formatGaleraLocation(id, hasNewNodes ? address : present),
+  };
+  if (!(await configure(session, update, { commits: false }))) return false;
+
+  session.writeLine(`${id} exists already, and keeps its data.`);
+  for (const line of describeRepeat(facts)) session.writeLine(line);
+  if (isPlan) return true;
+
+  const isPrepared = await runDatabaseSteps(session, subject, {
+    selectHosts: () => hosts,
+    decide: (now, past) => decideRepeat(address, now, past),
+    advice: 'no data are deleted: repeat the command',
+  });
+  if (!isPrepared) return false;
+
+  // Otherwise the health would name the old faults until the next hourly check.
+  await Promise.all(
+    hosts.map(({ name }) => session.requestUnjudged({ kind: 'check', node: nodeName(name) })),
+  );
+  if (!(await configure(session, update, { commits: true }))) return false;
+  return !hasNewNodes || watchStart(session, { kind: GALERA_KIND, request, hosts });
 }
 
 export const GALERA_KIND: DatabaseKind<GaleraFacts> = {
@@ -50,7 +107,14 @@ export const GALERA_KIND: DatabaseKind<GaleraFacts> = {
     (config === undefined || USUAL_FILE.test(config)),
   selectHosts,
   choose: chooseGalera,
-  describeSteps: ({ name }, { leader }) => (name === leader ? ['begin a new Galera with its data'] : []),
+  describeSteps: ({ name, otherFolders, hasAllowlist }, { leader }) => [
+    ...(name === leader ? ['begin a new Galera with its data'] : []),
+    ...(name === leader || otherFolders.length === 0
+      ? []
+      : [`a copy also replaces ${otherFolders.join(', ')}, so replace= moves those files aside, too`]),
+    ...(hasAllowlist ? [] : ['this MariaDB has no allowlist, so only a firewall keeps other hosts out']),
+  ],
+  createJobValues,
   persistsLeader: false,
   hasReplicas: false,
   listFurtherResources: () => [],

@@ -68,6 +68,7 @@ const runStep = <Target extends Host>(
       step: selectStep(host),
       parameters: request.parameters,
       salt: SALT,
+      nodes: request.hosts.map(({ name }) => name),
       values,
     }),
     { command: 'database-setup', purpose: `set up ${kind.program}` },

@@ -19,6 +19,7 @@ import {
   type PreparationGoal,
   refuseSilences,
 } from '../../planning/procedures/databases/prepare-servers.ts';
+import { identifyFailure } from '../../planning/procedures/outlook.ts';
 import type { Session } from '../session/session.ts';
 import { configure } from './configure.ts';
 import { deleteMark, observeHosts, watchDatabase } from './procedure.ts';
@@ -126,6 +127,7 @@ export function watchStart<Facts extends ServerFacts>(
   const goal: StartGoal<Server<Facts>> = {
     nodes: serving.map(({ name }) => name),
     furtherResources: kind.listFurtherResources(request),
+    knownFailures: request.status.failures.map(identifyFailure),
     hasReplicas: kind.hasReplicas,
     listStragglers: kind.listStragglers,
   };

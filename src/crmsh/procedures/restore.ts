@@ -9,6 +9,7 @@ import { emptyCib } from '../../core/cib/empty.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
@@ -27,6 +28,7 @@ import {
 import type { Cause } from '../../planning/risks/finding.ts';
 import { readInputFile } from '../../system/input-file.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
+import { listHostFindings } from '../agents/before-write.ts';
 import { type AdmittedChange, admitPlan } from '../cib/admit.ts';
 import {
   markProcedure,
@@ -137,13 +139,35 @@ async function restoreHosts(restore: Restore): Promise<boolean> {
   if (!(await confirmRestore(restore))) return false;
   const installed = await installHosts(session, client, installation);
   if (!reportResult(session, installed)) return false;
-  const restored = await restoreCib(restore, { confirmed: undefined, updates: [], unreadNodes: [] });
+  const restored =
+    (await refuseForGalera(restore)) ??
+    (await restoreCib(restore, { confirmed: undefined, updates: [], unreadNodes: [] }));
   // The hosts have been changed, so it is too late for a refusal.
   const failure = {
     outcome: 'failed',
     lines: [...restored.lines, `no service runs yet: ${RESTORE_ADVICE}`],
   } as const;
   return reportResult(session, restored.outcome === 'refused' ? failure : restored);
+}
+
+/** The data and the addresses of new hosts are not those with which the cluster of the backup has run. */
+const isOfNewHosts = (cause: Cause): boolean => cause === 'own-databases' || cause === 'locked-out-node';
+
+/** The recipe that settles these harms needs the running cluster. So they are found only after its start. */
+async function refuseForGalera({
+  session,
+  client,
+  cib: saved,
+}: Restore): Promise<ProcedureResult | undefined> {
+  const { cib: before } = await client.readInput();
+  const { cib: after } = createRestoredCib(before, saved);
+  const isInspected = ({ agent }: ResourceStatus): boolean => agent?.type === 'galera';
+
+  const findings = await listHostFindings(session, { before, after, isInspected });
+  const lines = findings
+    .filter(({ cause }) => isOfNewHosts(cause) || cause === 'silent-host')
+    .map(({ message }) => message);
+  return lines.length === 0 || session.options.force ? undefined : { outcome: 'refused', lines };
 }
 
 async function restoreRunningCluster(restore: Restore): Promise<boolean> {
@@ -189,7 +213,8 @@ async function admitRestore(
 
   // On new hosts, the harms of the backup are old ones: its cluster has run with them.
   const isNew = !hasResources(input.cib);
-  const waives = (cause: Cause): boolean => cause === 'silent-host' || (isNew && cause !== 'no-quorum');
+  const waives = (cause: Cause): boolean =>
+    cause === 'silent-host' || (isNew && cause !== 'no-quorum' && !isOfNewHosts(cause));
 
   const judged = judgePlan(input, after, { durations: await queryDurations(session) });
   const write = createWrite(input.cib, after);

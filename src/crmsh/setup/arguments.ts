@@ -189,13 +189,17 @@ export async function runJoin(session: Session, words: readonly string[]): Promi
   const parsed = session.accept(parseSetup(session, words, JOIN_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals, isForced } = parsed;
+  const replacement = positionals.find(word => word.startsWith('replace='));
   const member =
-    values['cluster-node'] ?? positionals[0] ?? (values.yes ? undefined : await askForMember(session));
+    values['cluster-node'] ??
+    positionals.find(word => word !== replacement) ??
+    (values.yes ? undefined : await askForMember(session));
   if (member === undefined) return session.error('usage: join -c HOST, where HOST is a node of the cluster');
   const { joinCluster } = await import('./join.ts');
   return runWithAnswers(session, values.yes, () =>
     joinCluster(session, {
       member,
+      replaced: replacement?.slice('replace='.length),
       interfaces: values.interface ?? [],
       erases: values.erase === true,
       isForced,

@@ -53,6 +53,7 @@ import {
   printStoppedNodes,
   readClusterFiles,
 } from './existing-cluster.ts';
+import { prepareGalera } from './join-galera.ts';
 import { runSetup, surveyHosts } from './run-setup.ts';
 import { authorizeThrough, ensureAccess } from './ssh-access.ts';
 
@@ -66,6 +67,8 @@ export interface JoinOptions {
   /** Also joins if nothing can fence this host. */
   readonly isForced: boolean;
   readonly usesAgent: boolean;
+  /** The name of this host, if its databases may be moved aside for a Galera. */
+  readonly replaced?: string | undefined;
 }
 
 export async function joinCluster(session: Session, options: JoinOptions): Promise<boolean> {
@@ -76,6 +79,8 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
   if (own.facts.addresses.length > 0 && isDeepStrictEqual(own.facts.addresses, memberHost.facts.addresses))
     return session.error(`${member} is this host; name a node of the cluster`);
   if (!checkHosts(session, [own, memberHost])) return false;
+  if (options.replaced !== undefined && !isSameNodeName(options.replaced, own.name))
+    return session.error(`replace= must name this host, ${own.name}`);
   const first = session.accept(await surveyHosts(session, [own, memberHost], own.name));
   if (first === undefined) return false;
 
@@ -103,8 +108,11 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
   const cluster = (await confirmReplacement(session, [own]))
     ? await reachCluster(session, parties)
     : undefined;
+  if (cluster === undefined) return false;
+
+  const join = { own, members: cluster.members, replaces: options.replaced !== undefined };
   return (
-    cluster !== undefined &&
+    session.accept(await prepareGalera(session, facts.status, join)) === true &&
     withConfigurationLock(session, cluster.members, context => addOwnNode(session, context, parties, options))
   );
 }

@@ -1,215 +1,238 @@
 /** The steps of `crm script run galera` on one host. */
-import { chownSync, existsSync, globSync, mkdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import type { Account } from '../../postgresql/account.ts';
-import { deleteDurably, listFolder, measureDisk, readText } from '../../postgresql/files.ts';
-import { disableUnits, listNamedStarters } from '../../postgresql/systemd.ts';
-import { readProcessFile } from '../../system/process-table.ts';
-import type { Job, ServerFacts } from '../job.ts';
-import { keepAside, locateKeptData } from '../kept-data.ts';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expectDefined } from '../../core/base/assert.ts';
+import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
+import { measureDisk, readText, writeDurably } from '../../postgresql/files.ts';
+import type { Job, ServerFacts, Step } from '../job.ts';
+import { locateKeptData } from '../kept-data.ts';
+import { run } from '../programs.ts';
+import { addLogin, listAccessStatements, SET_COPY_LOGIN } from './access.ts';
 import {
-  isInstalled,
-  listServerProcesses,
-  requireInstallation,
-  run,
-  runChecked,
-  stopServerProcesses,
-  withTrialServer,
-} from '../programs.ts';
+  deleteState,
+  type GaleraState,
+  hasAllowlistTable,
+  hasData,
+  hasDatabase,
+  hasOwnTables,
+  listTopFolders,
+  listUnreplicatedTables,
+  moveDataAside,
+  readState,
+} from './data.ts';
+import { findInstallation, type Installation } from './installation.ts';
+import {
+  COPY_ACCOUNT,
+  completeAllowlist,
+  findIncludedFolder,
+  findLastAllowlist,
+  formatOwnFile,
+  type Options,
+  OWN_FILE,
+  readOptions,
+  selectReportedOptions,
+  setsCopyLogin,
+  setsCopyMethod,
+} from './settings.ts';
 
-/** From `grastate.dat`, by which the agent chooses the first server. */
-interface GaleraState {
-  /** The same for all servers of one Galera. */
-  readonly uuid: string;
-  /** This server was the last one of its Galera. */
-  readonly isLast: boolean;
+/**
+ * - `admit` gives a running or a stopped server its accounts and its allowlist.
+ * - `configure` writes the options and the login of the agent.
+ *
+ * `lead`, `follow` and `replace` end with both.
+ */
+export type GaleraStep = Step | 'admit' | 'configure';
+
+/** `values.addresses` has the addresses of all servers, with commas between them. */
+export interface GaleraJob extends Omit<Job, 'step' | 'salt'> {
+  readonly step: GaleraStep;
 }
 
 export interface GaleraFacts extends ServerFacts {
-  /** The server's options that the set-up checks, by their names with underscores. */
+  /** Those of the administrator that the set-up checks. */
   readonly options: Options;
+  readonly socket: string;
+  /** The folders of InnoDB and Aria outside of the data folder. */
+  readonly otherFolders: readonly string[];
   readonly hasDatabase: boolean;
+  /** Besides those of each installation. */
+  readonly hasOwnTables: boolean;
   readonly hasProvider: boolean;
-  readonly hasRsync: boolean;
+  /** MariaDB has it since 10.10. */
+  readonly hasAllowlist: boolean;
+  /** The package with the program that copies a database, if that is missing. */
+  readonly missingPackage?: string | undefined;
   /** As `DATABASE.TABLE`. */
   readonly unreplicatedTables: readonly string[];
   /** Absent if the data have no position in a Galera. */
   readonly state?: GaleraState | undefined;
+  /** Those of the running server's Galera. Absent if the set-up cannot log in. */
+  readonly memberCount?: number | undefined;
+  /** For each node of the job, the addresses of its name on this host. */
+  readonly nodeAddresses: Readonly<Record<string, readonly string[]>>;
+  /** Those with which this host connects to the nodes. */
+  readonly sourceAddresses: readonly string[];
   readonly dataBytes: number;
   readonly freeBytes: number;
 }
 
-type Options = Readonly<Record<string, string | undefined>>;
-
-interface Server {
-  readonly account: Account;
+interface Server extends Installation {
+  readonly ownFile: string;
+  /** Those of the administrator. */
   readonly options: Options;
-  readonly dataFolder: string;
 }
 
-const PROCESS = /^(?:mariadbd|mysqld)$/;
-const UNITS = [
-  'mariadb.socket',
-  'mariadb-extra.socket',
-  'mariadb.service',
-  'mysql.service',
-  'mysqld.service',
-];
-const JUDGED_OPTION =
-  /^(?:datadir|socket|bind_address|wsrep_(?:on|provider|cluster_address|node_address|sst_method|mode|replicate_myisam))$/;
-const STATE_FILE = 'grastate.dat';
-/** The agent creates its log there, but Debian's MariaDB has no such folder. */
-const LOG_FOLDER = '/var/log/mysql';
-/** The agent takes its login from these files. */
-const LOGIN_FILES = ['/etc/default/clustercheck', '/etc/sysconfig/clustercheck'];
+function readServer(installation: Installation): Server {
+  const { mainFile } = installation;
+  const folder = findIncludedFolder(readText(mainFile) ?? '');
+  if (folder === undefined)
+    throw new Error(`${mainFile} includes no folder for the settings of the cluster; add a line !includedir`);
 
-/** MariaDB's own reader prints one option a line. The last one counts. */
-function queryOptions(account: Account): Options {
-  const lines = runChecked('my_print_defaults', ['--mysqld'], { account });
-  const pairs = [...lines.matchAll(/^--(?:loose[-_])?([\w-]+)(?:=(.*))?$/gm)].map(
-    ([, name = '', value = 'ON']) => [name.replaceAll('-', '_'), value] as const,
-  );
-  return Object.fromEntries(pairs.filter(([name]) => JUDGED_OPTION.test(name)));
+  const ownFile = join(folder, OWN_FILE);
+  const options = readOptions({ printed: installation.printOptions(), ownText: readText(ownFile) ?? '' });
+  return { ...installation, ownFile, options };
 }
 
-function findServer(): Server {
-  const programs = ['mysqld', 'mysqld_safe', 'mysql', 'mysqladmin', 'my_print_defaults'];
-  const account = requireInstallation('mysql', programs, 'install the package mariadb-server');
-  const options = queryOptions(account);
-  return { account, options, dataFolder: realpathSync(options.datadir ?? '/var/lib/mysql') };
+function findMissingPackage({ options, isInstalled }: Server): string | undefined {
+  const method = setsCopyMethod(options) ? 'mariabackup' : options.wsrep_sst_method;
+  if (method === 'rsync') return isInstalled('rsync') ? undefined : 'rsync';
+  if (method !== 'mariabackup') return undefined;
+  if (!isInstalled('mariadb-backup')) return 'mariadb-backup';
+  return isInstalled('socat') ? undefined : 'socat';
 }
 
-/** The flag belongs to Debian's package, which reads it at an upgrade. */
-const listData = (dataFolder: string): readonly string[] =>
-  listFolder(dataFolder).filter(name => !/^(?:lost\+found|debian-.*\.flag)$/.test(name));
+/** A host with several networks connects from the address that its route has, whatever its name resolves to. */
+function readAddresses(
+  { options, resolveName, findSourceAddress }: Server,
+  nodes: readonly string[],
+): Pick<GaleraFacts, 'nodeAddresses' | 'sourceAddresses'> {
+  const nodeAddresses = Object.fromEntries(nodes.map(name => [name, resolveName(name)]));
 
-/** A new or a half-copied folder has files of InnoDB, but no system tables. */
-const hasDatabase = (dataFolder: string): boolean => existsSync(join(dataFolder, 'mysql'));
-
-/** Such a server changes its data, but not its old position. */
-const runsWithoutGalera = (dataFolder: string): boolean =>
-  listServerProcesses(PROCESS, dataFolder).some(
-    pid => readProcessFile(pid, 'maps')?.includes('libgalera') === false,
-  );
-
-function readState(dataFolder: string): GaleraState | undefined {
-  if (runsWithoutGalera(dataFolder)) return undefined;
-
-  const text = readText(join(dataFolder, STATE_FILE)) ?? '';
-  const uuid = /^uuid:\s*(\S+)/m.exec(text)?.[1];
-  if (uuid === undefined || /^[0-]+$/.test(uuid) || !hasDatabase(dataFolder)) return undefined;
-  return { uuid, isLast: /^safe_to_bootstrap:\s*1/m.test(text) };
-}
-
-/** Without a login, each promotion fails after the server has started. */
-function checkLogin(words: readonly string[]): void {
-  if (LOGIN_FILES.some(existsSync)) return;
-  const { stderr } = run('mysql', [...words, '--user=root', '--execute=DO 0']);
-  if (!/^ERROR (?:1045|1698)\b/m.test(stderr)) return;
-  throw new Error(
-    `the agent cannot log in to MariaDB as root without a password; name a login on all nodes: "(umask 077; printf '%s\\n' MYSQL_USERNAME=USER MYSQL_PASSWORD=PASSWORD > ${LOGIN_FILES[0]})"`,
-  );
-}
-
-/** MariaDB replicates its own tables by their statements. */
-const SYSTEM_DATABASES = ['mysql', 'sys', 'performance_schema'];
-
-/** Each table of these engines has one such file, so a stopped server need not be started for the question. */
-function listUnreplicatedTables({ options, dataFolder }: Omit<Server, 'account'>): readonly string[] {
-  const { wsrep_mode: mode = '', wsrep_replicate_myisam: oldSwitch = '' } = options;
-  const replicatesMyIsam = /REPLICATE_MYISAM/i.test(mode) || /^(?:on|1|true)$/i.test(oldSwitch);
-  const endings = [...(replicatesMyIsam ? [] : ['MYD']), ...(/REPLICATE_ARIA/i.test(mode) ? [] : ['MAD'])];
-
-  return endings
-    .flatMap(ending => globSync(`*/*.${ending}`, { cwd: dataFolder }))
-    .filter(path => !SYSTEM_DATABASES.includes(dirname(path)))
-    .map(path => `${dirname(path)}.${basename(path).replace(/[#.].*/, '')}`)
-    .sort();
+  const ownName = /^\[(.*)\]|^([^:]+)/
+    .exec(options.wsrep_node_address ?? '')
+    ?.slice(1)
+    .join('');
+  const targets = [...Object.values(nodeAddresses).flat(), ...(ownName ? resolveName(ownName) : [])];
+  return { nodeAddresses, sourceAddresses: [...new Set(targets.flatMap(ip => findSourceAddress(ip) ?? []))] };
 }
 
 /** `du` also prints the sum if a running server deletes a file meanwhile. */
 const measureData = (dataFolder: string): number =>
-  Number.parseInt(run('du', ['--summarize', '--block-size=1', dataFolder]).stdout, 10);
+  Number.parseInt(run('du', ['-sk', dataFolder]).stdout, 10) * 1024;
 
-function inspect({ options, dataFolder }: Server): GaleraFacts {
-  const processes = listServerProcesses(PROCESS, dataFolder);
-  if (processes.length > 0) checkLogin([]);
+function inspect(server: Server, { nodes = [] }: GaleraJob): GaleraFacts {
+  const { options, variables, dataFolder } = server;
+  const process = server.findServer();
+  const topFolders = listTopFolders(server);
 
   return {
-    isRunning: processes.length > 0,
-    hasData: listData(dataFolder).length > 0,
+    isRunning: process !== undefined,
+    hasData: hasData(server),
     dataFolder,
-    ...locateKeptData(dataFolder),
-    starters: listNamedStarters(UNITS),
-    options,
+    keptFolder: locateKeptData(dataFolder).keptFolder,
+    unfinishedFolder: topFolders.map(folder => locateKeptData(folder).unfinishedFolder).find(Boolean),
+    starters: server.listStarters(),
+    options: selectReportedOptions(options),
+    socket: variables.socket ?? '',
+    otherFolders: topFolders.slice(1),
     hasDatabase: hasDatabase(dataFolder),
+    hasOwnTables: hasOwnTables(dataFolder),
     hasProvider: existsSync(options.wsrep_provider ?? ''),
-    hasRsync: isInstalled('rsync'),
-    unreplicatedTables: listUnreplicatedTables({ options, dataFolder }),
-    state: readState(dataFolder),
+    hasAllowlist: 'wsrep_allowlist' in variables,
+    missingPackage: findMissingPackage(server),
+    unreplicatedTables: listUnreplicatedTables(dataFolder, options),
+    // A server without Galera changes its data, but not its old position.
+    state: process === 'plain' ? undefined : readState(dataFolder),
+    memberCount: process === 'galera' ? server.countMembers() : undefined,
+    ...readAddresses(server, nodes),
     dataBytes: measureData(dataFolder),
     freeBytes: measureDisk(dataFolder).free,
   };
 }
 
-const listErrors = (log: string): string => (log.match(/\[ERROR\].*/g) ?? []).slice(0, 2).join('; ');
+async function stop(server: Server): Promise<void> {
+  // After the stop, nothing else would show that the position is outdated.
+  if (server.findServer() === 'plain') deleteState(server.dataFolder);
+  await server.stopServer();
+}
 
 /**
  * Among servers without a position, the agent starts the last name of its list, and copies that to the others. So this starts a new Galera
  * of one server, and stops it. That server is then the only one with a position.
  */
-async function beginGalera({ account, dataFolder }: Server): Promise<void> {
+async function beginGalera({ dataFolder, bootstrap }: Server): Promise<void> {
   if (!hasDatabase(dataFolder)) throw new Error(`${dataFolder} has no database`);
 
   // The replaced servers must not belong to the new Galera.
-  for (const name of [STATE_FILE, 'gvwstate.dat']) deleteDurably(join(dataFolder, name));
-
-  const selectSocket = (folder: string): string => `--socket=${join(folder, 'socket')}`;
-  await withTrialServer(
-    {
-      account,
-      listWords: folder => [
-        'mysqld',
-        '--wsrep-cluster-address=gcomm://',
-        '--skip-networking',
-        selectSocket(folder),
-        `--pid-file=${join(folder, 'pid')}`,
-        `--log-error=${join(folder, 'log.err')}`,
-      ],
-      isReady: folder => run('mysqladmin', [selectSocket(folder), 'ping']).status === 0,
-      stopSignal: 'SIGTERM',
-      explainFailure: (output, folder) =>
-        `MariaDB does not start with Galera: ${listErrors(output + readText(join(folder, 'log.err')))}`,
-    },
-    folder => checkLogin([selectSocket(folder)]),
-  );
-
-  if (!readState(dataFolder)?.isLast)
-    throw new Error(`MariaDB has not recorded a position in ${join(dataFolder, STATE_FILE)}`);
+  deleteState(dataFolder);
+  await bootstrap();
+  if (!readState(dataFolder)?.isLast) throw new Error(`MariaDB has not recorded a position in ${dataFolder}`);
 }
 
-async function prepare(server: Server, { step }: Job): Promise<void> {
-  const { account, dataFolder } = server;
-  if (listServerProcesses(PROCESS, dataFolder).length > 0)
+/** Writes the accounts and the table of the allowlist. A server reads that table at each connection, and the option only at a bootstrap. */
+async function admit(server: Server, addresses: readonly string[]): Promise<void> {
+  const { dataFolder, options } = server;
+  // The copy brings both.
+  if (!hasDatabase(dataFolder)) return;
+
+  const hasCopyAccount = setsCopyLogin(options);
+  const allowlist = hasAllowlistTable(dataFolder) ? completeAllowlist(addresses, options) : undefined;
+  const statements = listAccessStatements({ allowlist, hasCopyAccount });
+  const users = [AGENT_ACCOUNT, ...(hasCopyAccount ? [COPY_ACCOUNT] : [])];
+
+  if (server.findServer() === undefined) await server.changeStoppedServer(statements, users);
+  else server.changeRunningServer([...statements, ...(hasCopyAccount ? [SET_COPY_LOGIN] : [])], users);
+}
+
+/** The agent uses its account from the next monitor on, so all servers must have that account by now. */
+function configure(server: Server, addresses: readonly string[]): void {
+  const { ownFile, loginFile, options } = server;
+  const missing = findMissingPackage(server);
+  if (missing !== undefined)
+    throw new Error(`install the package ${missing}, with which Galera copies a database`);
+
+  const allowlist = completeAllowlist(addresses, options);
+  writeDurably(ownFile, formatOwnFile(allowlist, options), 0o644);
+  if (findLastAllowlist(server.printOptions()) !== allowlist.join())
+    throw new Error(
+      `MariaDB does not use wsrep_allowlist of ${ownFile}; delete that option from later files`,
+    );
+
+  // A file of the administrator keeps its mode, and a link to it stays.
+  const text = readText(loginFile);
+  if (text === undefined) writeDurably(loginFile, addLogin(''));
+  else writeDurably(realpathSync(loginFile), addLogin(text), statSync(loginFile).mode & 0o777);
+}
+
+async function prepare(
+  server: Server,
+  step: GaleraStep,
+  addresses: readonly string[] | undefined,
+): Promise<void> {
+  if (server.findServer() !== undefined)
     throw new Error('something has started MariaDB again; repeat the command');
 
-  if (mkdirSync(LOG_FOLDER, { recursive: true }) !== undefined)
-    chownSync(LOG_FOLDER, account.uid, account.gid);
   if (step === 'lead') await beginGalera(server);
-  if (step === 'replace') keepAside(dataFolder, listData(dataFolder));
+  if (step === 'replace') moveDataAside(server);
+
+  // A host can join a Galera that has no account for the agent, as one that was configured by hand.
+  if (addresses === undefined) return;
+  await admit(server, addresses);
+  configure(server, addresses);
 }
 
-async function stop({ dataFolder }: Server): Promise<void> {
-  // After the stop, nothing else would show that the position is outdated.
-  if (runsWithoutGalera(dataFolder)) deleteDurably(join(dataFolder, STATE_FILE));
+export async function performGaleraJob(
+  job: GaleraJob,
+  installation: Installation = findInstallation(job.parameters),
+): Promise<GaleraFacts | undefined> {
+  const server = readServer(installation);
+  if (job.step === 'inspect') return inspect(server, job);
 
-  disableUnits(listNamedStarters(UNITS).map(({ name }) => name));
-  await stopServerProcesses(PROCESS, dataFolder);
-}
-
-export async function performGaleraJob(job: Job): Promise<GaleraFacts | undefined> {
-  const server = findServer();
-  if (job.step === 'inspect') return inspect(server);
-  await (job.step === 'stop' ? stop(server) : prepare(server, job));
+  const addresses = job.values?.addresses?.match(/[^,]+/g) ?? undefined;
+  server.createLogFolder();
+  if (job.step === 'stop') await stop(server);
+  else if (job.step === 'admit') await admit(server, expectDefined(addresses, 'the addresses'));
+  else if (job.step === 'configure') configure(server, expectDefined(addresses, 'the addresses'));
+  else await prepare(server, job.step, addresses);
   return undefined;
 }

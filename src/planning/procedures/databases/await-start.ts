@@ -3,6 +3,7 @@ import { isStoppedOnPurpose } from '../../../core/health/expectations.ts';
 import { stripInstanceNumber } from '../../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { type Decision, done, type Past, stop, waitAtMost } from '../decision.ts';
+import { identifyFailure } from '../outlook.ts';
 import type { DatabaseFacts, Request } from './facts.ts';
 
 const WATCH_MS = 180_000;
@@ -12,6 +13,8 @@ export interface StartGoal<Server> {
   readonly nodes: readonly string[];
   /** The resources that must be active, besides the clone. */
   readonly furtherResources: readonly string[];
+  /** The failures from before the command, by `identifyFailure`. */
+  readonly knownFailures?: readonly string[];
   /** Otherwise the server of an unpromoted instance does not run. */
   readonly hasReplicas: boolean;
   /** Why the servers do not replicate, although the cluster has started them. */
@@ -24,8 +27,13 @@ const listNodes = (instances: readonly ResourceStatus[]): readonly string[] =>
 const isActive = (resource: ResourceStatus | undefined): boolean =>
   resource?.role === 'Started' && !resource.pendingAction;
 
-function listFailures(status: ClusterStatus, ids: readonly string[]): readonly string[] {
+function listFailures(
+  status: ClusterStatus,
+  ids: readonly string[],
+  known: readonly string[] = [],
+): readonly string[] {
   return status.failures
+    .filter(failure => !known.includes(identifyFailure(failure)))
     .filter(({ resource }) => ids.includes(stripInstanceNumber(resource)))
     .map(
       ({ node, resource, record }) =>
@@ -58,7 +66,11 @@ export function decideStart<Server>(
   if (!clone.flags.managed || isStoppedOnPurpose(clone) || status.options.stopAll)
     return done(`${id} is configured, and starts when the cluster may start resources.`);
 
-  const failures = listFailures(status, [server, ...goal.furtherResources]);
+  // A restore on new hosts brings the devices only after this recipe.
+  if (status.options.fencingEnabled && !status.options.haveFencing)
+    return done(`${id} is configured, and starts when the cluster has a fence device.`);
+
+  const failures = listFailures(status, [server, ...goal.furtherResources], goal.knownFailures);
   if (failures.length > 0) return stop(...failures);
 
   const { primary, isComplete } = readProgress(goal, request);

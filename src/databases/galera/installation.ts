@@ -1,0 +1,222 @@
+/** The programs of MariaDB on this host. `steps.ts` has the decisions, and its tests replace this file. */
+import { chmodSync, chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MYSQL_DATA_FOLDER } from '../../core/model/data-folders.ts';
+import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
+import { type Account, findAccount } from '../../postgresql/account.ts';
+import { readText } from '../../postgresql/files.ts';
+import { getLastLines } from '../../postgresql/programs.ts';
+import type { Starter } from '../../postgresql/setup-messages.ts';
+import { disableUnits, listNamedStarters } from '../../postgresql/systemd.ts';
+import { readProcessFile } from '../../system/process-table.ts';
+import type { Job } from '../job.ts';
+import {
+  isInstalled,
+  listServerProcesses,
+  requireInstallation,
+  run,
+  runChecked,
+  stopServerProcesses,
+  withTrialServer,
+} from '../programs.ts';
+import { LOGIN_FILES } from './access.ts';
+import { type Folders, locateFolders } from './data.ts';
+import { COPY_ACCOUNT, type Options, parseVariables } from './settings.ts';
+
+export interface Installation extends Folders {
+  /** The file of options that includes the others. */
+  readonly mainFile: string;
+  readonly loginFile: string;
+  /** The values with which a server would start, with the defaults of its build. */
+  readonly variables: Options;
+  readonly printOptions: () => string;
+  readonly isInstalled: (program: string) => boolean;
+  /** `plain`: a server runs without Galera. */
+  readonly findServer: () => 'galera' | 'plain' | undefined;
+  readonly listStarters: () => readonly Starter[];
+  /** Also takes the server from systemd. */
+  readonly stopServer: () => Promise<void>;
+  readonly createLogFolder: () => void;
+  /** Starts a new Galera of this one server, and stops it. */
+  readonly bootstrap: () => Promise<void>;
+  /** Returns the members of the running server's Galera. Nothing if no administrator can log in, as during a copy. */
+  readonly countMembers: () => number | undefined;
+  /** Both run the statements, and then throw unless each of these accounts of the host can log in. */
+  readonly changeRunningServer: (statements: readonly string[], users: readonly string[]) => void;
+  readonly changeStoppedServer: (statements: readonly string[], users: readonly string[]) => Promise<void>;
+  readonly resolveName: (name: string) => readonly string[];
+  /** The address of this host in a connection to that one. */
+  readonly findSourceAddress: (address: string) => string | undefined;
+}
+
+interface Server {
+  readonly account: Account;
+  /** The first arguments of `mysqld`: the agent starts the server with them. */
+  readonly words: readonly string[];
+}
+
+const PROCESS = /^(?:mariadbd|mysqld)$/;
+const PROGRAMS = ['mysqld', 'mysqld_safe', 'mysql', 'mysqladmin', 'my_print_defaults'];
+const UNITS = [
+  'mariadb.socket',
+  'mariadb-extra.socket',
+  'mariadb.service',
+  'mysql.service',
+  'mysqld.service',
+];
+const MAIN_FILES = ['/etc/mysql/my.cnf', '/etc/my.cnf'] as const;
+/** The agent creates its log there, but Debian's MariaDB has no such folder. */
+const LOG_FOLDER = '/var/log/mysql';
+const QUERY_MS = 30_000;
+
+const listErrors = (log: string): string => (log.match(/\[?ERROR\b.*/g) ?? []).slice(0, 2).join('; ');
+
+const formatStatements = (statements: readonly string[]): string => `${statements.join(';\n')};\n`;
+
+/** No client reaches this server, and it changes no data by itself. `prepare` returns further arguments. */
+function withPrivateServer(
+  { account, words }: Server,
+  prepare: (folder: string) => readonly string[],
+  use: (socket: string, readLog: () => string) => void,
+): Promise<void> {
+  const readLog = (folder: string): string => readText(join(folder, 'log.err')) ?? '';
+  return withTrialServer(
+    {
+      account,
+      listWords: folder => [
+        'mysqld',
+        ...words,
+        ...['--skip-networking', '--skip-slave-start', '--event-scheduler=OFF'],
+        `--socket=${join(folder, 'socket')}`,
+        `--pid-file=${join(folder, 'pid')}`,
+        `--log-error=${join(folder, 'log.err')}`,
+        ...prepare(folder),
+      ],
+      isReady: folder =>
+        run('mysqladmin', ['--no-defaults', `--socket=${join(folder, 'socket')}`, 'ping']).status === 0,
+      stopSignal: 'SIGTERM',
+      explainFailure: (output, folder) => `MariaDB does not start: ${listErrors(output + readLog(folder))}`,
+    },
+    folder => use(join(folder, 'socket'), () => readLog(folder)),
+  );
+}
+
+const listClientWords = (socket: string, user: string): readonly string[] => [
+  '--no-defaults',
+  `--socket=${socket}`,
+  `--user=${user}`,
+];
+
+function requireLogins(socket: string, users: readonly string[]): void {
+  for (const user of users) {
+    const account = findAccount(user);
+    if (account === undefined) throw new Error(`the account ${user} is missing`);
+
+    const words = [...listClientWords(socket, user), '--execute=DO 0'];
+    const { status, stderr } = run('mysql', words, { account, timeoutMs: QUERY_MS });
+    const program = user === AGENT_ACCOUNT ? 'the agent' : 'mariadb-backup';
+    if (status !== 0)
+      throw new Error(`${program} cannot log in as ${user} through the socket: ${getLastLines(stderr)}`);
+  }
+}
+
+/** `--init-file` needs no login, so root can have any password. */
+function changeStoppedServer(
+  server: Server,
+  statements: readonly string[],
+  users: readonly string[],
+): Promise<void> {
+  const prepare = (folder: string): readonly string[] => {
+    const path = join(folder, 'statements.sql');
+    writeFileSync(path, formatStatements(statements));
+    chownSync(path, server.account.uid, server.account.gid);
+    // The account of the agent must reach the socket.
+    chmodSync(folder, 0o711);
+    return ['--wsrep-on=OFF', `--init-file=${path}`];
+  };
+  return withPrivateServer(server, prepare, (socket, readLog) => {
+    // The server starts also after a failed statement.
+    const error = /^ERROR: .*/m.exec(readLog())?.[0];
+    if (error !== undefined) throw new Error(`MariaDB has refused a statement: ${error}`);
+    requireLogins(socket, users);
+  });
+}
+
+/** Returns a client with all rights. A password for root leaves the account `mysql` of the installation, and the files of root. */
+function findAdministrator(socket: string, account: Account) {
+  const logins = [
+    { words: listClientWords(socket, 'root') },
+    { words: listClientWords(socket, COPY_ACCOUNT), account },
+    { words: [`--socket=${socket}`], variables: { HOME: '/root' } },
+    { words: ['--defaults-file=/etc/mysql/debian.cnf', `--socket=${socket}`] },
+  ];
+  const clients = logins.map(({ words, ...options }) => (statements: string) => {
+    const allWords = [...words, '--batch', '--skip-column-names', `--execute=${statements}`];
+    return run('mysql', allWords, { ...options, timeoutMs: QUERY_MS });
+  });
+  return clients.find(execute => /^GRANT ALL .* ON \*\.\* .*WITH GRANT/m.test(execute('SHOW GRANTS').stdout));
+}
+
+function findServer(dataFolder: string): ReturnType<Installation['findServer']> {
+  const processes = listServerProcesses(PROCESS, dataFolder);
+  if (processes.length === 0) return undefined;
+  const isPlain = processes.some(pid => readProcessFile(pid, 'maps')?.includes('libgalera') === false);
+  return isPlain ? 'plain' : 'galera';
+}
+
+/** `parameters` are those of an existing resource. They override the options. */
+export function findInstallation(parameters: Job['parameters']): Installation {
+  const account = requireInstallation('mysql', PROGRAMS, 'install the package mariadb-server');
+  const mainFile = parameters?.config ?? MAIN_FILES.find(existsSync) ?? MAIN_FILES[0];
+  const selectFile = `--defaults-file=${mainFile}`;
+  const overrides = [
+    ...(parameters ? [`--datadir=${parameters.datadir ?? MYSQL_DATA_FOLDER}`] : []),
+    ...(parameters?.socket ? [`--socket=${parameters.socket}`] : []),
+  ];
+  const server = { account, words: [selectFile, ...overrides] };
+
+  const variables = parseVariables(
+    runChecked('mysqld', [...server.words, '--verbose', '--help'], { account }),
+  );
+  const folders = locateFolders(variables);
+  const { socket = '' } = variables;
+
+  return {
+    ...folders,
+    mainFile,
+    loginFile: LOGIN_FILES.find(existsSync) ?? LOGIN_FILES[1],
+    variables,
+    printOptions: () => runChecked('my_print_defaults', [selectFile, '--mysqld'], { account }),
+    isInstalled,
+    findServer: () => findServer(folders.dataFolder),
+    listStarters: () => listNamedStarters(UNITS),
+    stopServer: () => {
+      disableUnits(listNamedStarters(UNITS).map(({ name }) => name));
+      return stopServerProcesses(PROCESS, folders.dataFolder);
+    },
+    createLogFolder: () => {
+      if (mkdirSync(LOG_FOLDER, { recursive: true }) !== undefined)
+        chownSync(LOG_FOLDER, account.uid, account.gid);
+    },
+    bootstrap: () =>
+      withPrivateServer(
+        server,
+        () => ['--wsrep-cluster-address=gcomm://'],
+        () => {},
+      ),
+    countMembers: () => {
+      const answer = findAdministrator(socket, account)?.("SHOW STATUS LIKE 'wsrep_cluster_size'");
+      return answer?.status === 0 ? Number(answer.stdout.split('\t')[1]) : undefined;
+    },
+    changeRunningServer: (statements, users) => {
+      const answer = findAdministrator(socket, account)?.(formatStatements(statements));
+      if (answer === undefined) throw new Error('root cannot log in to MariaDB');
+      if (answer.status !== 0)
+        throw new Error(`MariaDB has refused a statement: ${listErrors(answer.stderr)}`);
+      requireLogins(socket, users);
+    },
+    changeStoppedServer: (statements, users) => changeStoppedServer(server, statements, users),
+    resolveName: name => run('getent', ['ahosts', name]).stdout.match(/^\S+(?= +STREAM)/gm) ?? [],
+    findSourceAddress: address => / src (\S+)/.exec(run('ip', ['route', 'get', address]).stdout)?.[1],
+  };
+}
