@@ -10,7 +10,7 @@ import { listRecordedNodes } from '../core/postgresql/record.ts';
 import { endArchiving, endRepair, isArchiving, isRepairing, withFailedRepair } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
-import { applyClusterSettings, inspectClusterSettings } from './cluster-file.ts';
+import { applyClusterSettings, describeClusterSettings, inspectClusterSettings } from './cluster-file.ts';
 import type { Context, Occasion } from './context.ts';
 import {
   findFullFolder,
@@ -106,7 +106,7 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
       if (occasion.mayRepair) await attempt(() => applyClusterSettings(context));
       isSettled = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
       if (occasion.mayRepair) await attempt(() => inspectClusterSettings(context));
-      await cluster.publish({ refusedSettings: run.state?.settings?.refusal });
+      await cluster.publish(describeClusterSettings(context));
     }
     run.update({ silentSince: undefined });
     return isSettled;

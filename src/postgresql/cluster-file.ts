@@ -5,13 +5,13 @@
  * The undo of a setting needs no login and no running server.
  */
 import { createHash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import {
   type ClusterSettings,
   findNameProblem,
+  findRefusal,
   type SettingsReport,
 } from '../core/postgresql/cluster-settings.ts';
 import type { Context } from './context.ts';
@@ -24,6 +24,8 @@ import { query } from './queries.ts';
 import { findPostmaster, reloadServer } from './server.ts';
 import { listLoweredLimits } from './settings-audit.ts';
 import { formatSettings, readSettingsFile, unlessUnreadable } from './settings-file.ts';
+import { findUntried, recordStart } from './settings-trial.ts';
+import { checkSlots, SLOT_DEFAULTS } from './slot-settings.ts';
 
 const HEADER = '# The cluster writes this file. Change it with "crm service set".\n';
 
@@ -77,11 +79,18 @@ function checkValues({ instance, run }: Context, settings: ClusterSettings): voi
   }
 }
 
-/** A server does not start with more slots than this limit. A standby can have fewer, so the trial there proves nothing. */
-function checkSlotLimit({ data }: Instance, { max_replication_slots: limit }: ClusterSettings): void {
-  const count = readdirSync(join(data, 'pg_replslot')).length;
-  if (limit !== undefined && Number(limit) < count)
-    throw new Error(`max_replication_slots must be at least ${count}, the number of its slots`);
+/** The values of the slots' settings that the change deletes: those of the other files, or the defaults. */
+function readFallbacks(instance: Instance, wanted: ClusterSettings): ClusterSettings {
+  const written = readClusterFile(instance);
+  const deleted = Object.keys(SLOT_DEFAULTS).filter(name => name in written && !(name in wanted));
+  if (deleted.length === 0) return {};
+
+  const others = [
+    ...Object.entries(SLOT_DEFAULTS),
+    ...readSettingsFile(join(instance.configuration, 'postgresql.conf'), new Set([locateFile(instance)])),
+    ...readSettingsFile(join(instance.data, 'postgresql.auto.conf')),
+  ].map(([name, value]) => [name.toLowerCase(), value] as const);
+  return Object.fromEntries(others.filter(([name]) => deleted.includes(name)));
 }
 
 /** Returns the settings to write now. Only a running server can test a library for sessions, so until then the former one stays. */
@@ -106,6 +115,7 @@ function writeFile(context: Context, wanted: ClusterSettings): boolean {
   const { instance } = context;
   const path = locateFile(instance);
   const present = readText(path);
+  checkSlots(instance, { ...readFallbacks(instance, wanted), ...wanted });
   if (Object.keys(wanted).length === 0) {
     if (present?.startsWith(HEADER)) deleteDurably(path);
     return true;
@@ -113,7 +123,6 @@ function writeFile(context: Context, wanted: ClusterSettings): boolean {
 
   checkPlace(instance);
   checkValues(context, wanted);
-  checkSlotLimit(instance, wanted);
   const settings = checkLibraries(context, wanted);
   const text = `${HEADER}${formatSettings(settings)}`;
   if (text !== present) writeDurably(path, text, 0o640);
@@ -136,6 +145,7 @@ export async function applyClusterSettings(context: Context): Promise<void> {
   const wanted = await cluster.readSettings();
   if (wanted === undefined) return;
 
+  recordStart(context, locateFile(instance), () => readClusterFile(instance));
   const digest = identifySettings(wanted);
   const last = run.state?.settings;
   if (
@@ -165,26 +175,48 @@ const READ_EFFECT = `SELECT coalesce(jsonb_object_agg(lower(own.name), later.sou
   FROM pg_file_settings own JOIN pg_file_settings later ON lower(later.name) = lower(own.name) AND later.seqno > own.seqno
   WHERE own.sourcefile LIKE '%/conf.d/cluster.conf' AND later.setting <> own.setting;
 SELECT coalesce(jsonb_agg(name), '[]') FROM pg_settings WHERE pending_restart AND source NOT IN ('command line', 'override')
-  AND (source = 'configuration file' OR lower(name) IN (SELECT lower(name) FROM pg_file_settings));`;
+  AND (source = 'configuration file' OR lower(name) IN (SELECT lower(name) FROM pg_file_settings));
+SELECT coalesce(jsonb_agg(lower(name)), '[]') FROM pg_file_settings
+  WHERE sourcefile LIKE '%/conf.d/cluster.conf' AND error IS NOT NULL
+  AND lower(name) NOT IN (SELECT lower(name) FROM pg_settings WHERE pending_restart);
+SELECT jsonb_agg(lower(name)) FROM pg_settings WHERE context = 'user';`;
 
-/** Asks a running server once, and again while a setting has no effect. */
-export function inspectClusterSettings({ instance, run }: Context): void {
+/** Asks a running server once, and again while a setting has no effect or is untried. */
+export async function inspectClusterSettings(context: Context): Promise<void> {
+  const { instance, run } = context;
   const last = run.state?.settings;
   if (last === undefined || last.refusal !== undefined || !findPostmaster(instance)?.isReady) return;
 
-  const { effect, until } = last;
-  const isComplete = effect?.awaitsRestart.length === 0 && Object.keys(effect.overridden).length === 0;
-  if (effect !== undefined && (isComplete || uptime() < until)) return;
+  // A command waits for the end of a trial, so an untried setting has no pause.
+  const { effect, until, digest } = last;
+  if (effect?.untried?.length === 0) {
+    const { awaitsRestart, overridden, rejected = [] } = effect;
+    const isComplete = [...awaitsRestart, ...Object.keys(overridden), ...rejected].length === 0;
+    if (isComplete || uptime() < until) return;
+  }
 
-  const [overridden, pending] = query(instance, READ_EFFECT)
+  const [overridden, pending, rejected, ofUsers] = query(instance, READ_EFFECT)
     .trim()
     .split('\n')
     .map(line => JSON.parse(line));
   const lowered = unlessUnreadable(() => listLoweredLimits(instance, readControl(instance).limits)) ?? [];
   const awaitsRestart = pending.filter((name: string) => !lowered.includes(name));
+  const harmless = [...ofUsers, ...Object.keys(overridden)];
+  const trial = await findUntried(context, { settings: readClusterFile(instance), digest, harmless });
   run.update({
-    settings: { ...last, until: uptime() + RETRY_SECONDS, effect: { awaitsRestart, overridden, lowered } },
+    settings: {
+      ...last,
+      until: uptime() + RETRY_SECONDS,
+      effect: { awaitsRestart, overridden, lowered, rejected, ...trial },
+    },
+    untriedSettings: trial.untried?.join(', ') || undefined,
   });
+}
+
+/** The values of the attributes from which the health warns. */
+export function describeClusterSettings({ run }: Context) {
+  const { settings, untriedSettings } = run.state ?? {};
+  return { refusedSettings: settings && findRefusal(settings), untriedSettings };
 }
 
 export function reportClusterSettings({ run }: Context): SettingsReport | undefined {

@@ -20,6 +20,7 @@ interface Publication {
   readonly archiver?: string | undefined;
   readonly slots?: string | undefined;
   readonly refusedSettings?: string | undefined;
+  readonly untriedSettings?: string | undefined;
   readonly connections?: string | undefined;
 }
 
@@ -110,6 +111,7 @@ export class Cluster {
       'archiver',
       'slots',
       'refusedSettings',
+      'untriedSettings',
       'connections',
       'score',
     ] as const) {

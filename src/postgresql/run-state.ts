@@ -1,7 +1,7 @@
 /** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
 import { existsSync, mkdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SettingsReport } from '../core/postgresql/cluster-settings.ts';
+import type { ClusterSettings, SettingsReport } from '../core/postgresql/cluster-settings.ts';
 import { replaceFileSync } from '../system/replace-file.ts';
 import { runAsRoot } from './account.ts';
 import { readText } from './files.ts';
@@ -69,6 +69,10 @@ interface RunState {
   readonly awaitedSlots?: readonly string[];
   /** The settings of the CIB, and the time before which they are not tested or inspected again. */
   readonly settings?: SettingsReport & { readonly until: number };
+  /** The settings with which the server with this pid has started, or a peer since then. `settings-trial.ts` describes the values. */
+  readonly tried?: { readonly pid: number; readonly values: ClusterSettings | undefined };
+  /** The names of the untried settings. Unlike the report, they outlast a refusal, after which the file still has them. */
+  readonly untriedSettings?: string | undefined;
   /** The last look at the files of the unlogged tables. */
   readonly unlogged?: { readonly mayHaveRows: boolean; readonly until: number };
   /** The last decision of each topic. */

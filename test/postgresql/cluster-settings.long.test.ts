@@ -40,12 +40,46 @@ test('the settings of the cluster', REQUIRES_POSTGRESQL, async context => {
     assert.equal(readRefusal(a), '');
   });
 
+  await context.test(
+    'are untried until a server has started with them, unless their context is "user"',
+    async () => {
+      const readUntried = (host: Host) => host.attributes.get('db-untried-settings');
+      await site.monitorUntil(() => readEffect(a)?.untried?.length === 0);
+
+      set('max_wal_size', '2GB');
+      set('archive_command', 'true');
+      await site.monitorUntil(() =>
+        site.hosts.every(host => readUntried(host) === 'archive_command, max_wal_size'),
+      );
+      await b.perform('stop');
+      await b.perform('start');
+      await site.settle();
+      await site.monitorUntil(() => site.hosts.every(host => readUntried(host) === undefined));
+
+      set('max_wal_size', '16');
+      set('archive_command');
+      await site.monitorUntil(() => readEffect(a)?.untried?.length === 2);
+      assert.deepEqual(readEffect(a)?.lastTried, { max_wal_size: '2GB' });
+      set('max_wal_size', '2GB');
+      set('archive_command', 'true');
+      await site.monitorUntil(() => site.hosts.every(host => readUntried(host) === undefined));
+    },
+  );
+
+  await context.test('are refused if only the running server finds their error', async () => {
+    set('default_table_access_method', 'haep');
+    await site.monitorUntil(() => /rejects the value of default_table_access_method/.test(readRefusal(a)));
+    set('default_table_access_method');
+    await site.monitorUntil(() => site.hosts.every(host => readRefusal(host) === ''));
+  });
+
   for (const [name, value, reason] of [
     ['wrok_mem', '1MB', /^unrecognized configuration parameter "wrok_mem"$/],
     ['maintenance_work_mem', 'plenty', /^invalid value for parameter "maintenance_work_mem"/],
     ['temp_buffers', '16mb', /^Valid units for this parameter are .*"MB"/],
     ['application_name', "x'\nport = '1", /syntax error/],
     ['synchronous_standby_names', 'nobody', /belongs to the agent/],
+    ['wal_level', 'minimal', /wal_level must be at least replica/],
     ['include', '/dev/null', /no name of a setting/],
     ['session_preload_libraries', 'auto_explian', /could not access file "auto_explian"/],
   ] as const)

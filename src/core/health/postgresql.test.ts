@@ -35,6 +35,10 @@ for (const [attributes, expected, agent] of [
     'db-state=standby db-refused-settings="no library"',
     /^attention shop on n2 keeps its former settings: no library/,
   ],
+  [
+    'db-state=standby db-untried-settings="ssl, ssl_key_file"',
+    /^attention shop has untried settings: ssl, ssl_key_file/,
+  ],
   ['db-state="primary: the disk of its WAL does not answer"', /^failed shop on n2 cannot commit/],
   ['db-state="waiting: only n3"', /not promoted: only n3.*postgresql-takeover id=shop primary=n2 --plan/],
   ['db-state="waiting: n2 lacks commits that were confirmed on n1"', /postgresql id=shop replace=n1/],

@@ -51,6 +51,7 @@ const listCopies = (instances: readonly ResourceStatus[]) =>
           state,
           kept: attributes.get(names.kept),
           refusal: attributes.get(names.refusedSettings),
+          untried: attributes.get(names.untriedSettings),
           limit: attributes.get(names.connections),
         };
       });
@@ -182,6 +183,18 @@ const judgeRefusedSettings = (id: string, node: string, reason: string): Judgeme
   details: `Correct the setting with "crm service set ${id} NAME=VALUE", or take it back with "crm configure undo".`,
 });
 
+/** All copies have the same settings, so this is one problem. */
+function judgeUntriedSettings(id: string, copies: ReturnType<typeof listCopies>): Judgement | undefined {
+  const names = new Set(copies.flatMap(({ untried }) => untried?.split(', ') ?? []));
+  if (names.size === 0) return undefined;
+  return {
+    severity: 'attention',
+    cause: 'untried-settings',
+    text: `${id} has untried settings: ${[...names].join(', ')}`,
+    details: `No server has started with them, so after a power cut perhaps none will. "crm service set ${id} NAME=VALUE" tries them on a standby.`,
+  };
+}
+
 const judgeConnections = (id: string, node: string, limit: string): Judgement => ({
   severity: 'attention',
   cause: 'connections',
@@ -305,7 +318,8 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
             return judgement === undefined ? [] : { ...judgement, nodes: [name] };
           });
       });
-    return [judgeRestore(status, id), ...ofCopies, ...deferHoles(ofWal)].flatMap(judgement =>
+    const ofDatabase = [judgeRestore(status, id), judgeUntriedSettings(id, copies)];
+    return [...ofDatabase, ...ofCopies, ...deferHoles(ofWal)].flatMap(judgement =>
       judgement === undefined
         ? []
         : { kind: 'database-copy' as const, subject: id, resources: [id], ...judgement },

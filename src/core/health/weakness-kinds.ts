@@ -109,7 +109,7 @@ export const WEAKNESS_KINDS = {
     isLiveOnly: true,
     severities: ['attention', 'failed', 'note'],
     meaning:
-      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, or cannot write or archive its WAL. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, has untried ones, or cannot write or archive its WAL. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
     page: 'operating/replicated-database.md#read-its-state',
     warns: 'yes',
     alerts: {

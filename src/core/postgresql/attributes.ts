@@ -18,6 +18,8 @@ export const nameAttributes = (resource: string) => ({
   slots: `${resource}-wal-slots`,
   /** Why the copy has refused the settings in the CIB. */
   refusedSettings: `${resource}-refused-settings`,
+  /** The names of the settings with whose present value no server has started. */
+  untriedSettings: `${resource}-untried-settings`,
   /** The limit of a server whose connections have been used up for a minute. */
   connections: `${resource}-used-up-connections`,
 });

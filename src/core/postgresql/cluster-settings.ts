@@ -31,6 +31,12 @@ export function findNameProblem(name: string): string | undefined {
   return OWN_NAMES.test(name) ? `${name} belongs to the agent` : undefined;
 }
 
+/** A setting that only one of the two has differs, too: its deletion can prevent a start. */
+export const listDifferentNames = (left: ClusterSettings, right: ClusterSettings): readonly string[] =>
+  Object.keys({ ...left, ...right })
+    .filter(name => left[name] !== right[name])
+    .toSorted();
+
 /** What a copy has made of the settings. */
 export interface SettingsReport {
   /** Identifies the settings of the CIB that this report is about. */
@@ -45,6 +51,19 @@ export interface SettingsReport {
         readonly lowered?: readonly string[];
         /** The files that give these settings another value. */
         readonly overridden: Readonly<Record<string, string>>;
+        /** The running server rejects these values, as one for a library that it has loaded. */
+        readonly rejected?: readonly string[];
+        /** The settings with whose present value no server has started. */
+        readonly untried?: readonly string[];
+        /** Their last values with which a server has started; `null` for none. A secret or an unknown one is missing. */
+        readonly lastTried?: Readonly<Record<string, string | null>>;
       }
     | undefined;
+}
+
+/** Why the copy does not use the settings. */
+export function findRefusal({ refusal, effect }: SettingsReport): string | undefined {
+  const { rejected = [] } = effect ?? {};
+  if (rejected.length === 0) return refusal;
+  return `the server rejects the value of ${rejected.join(', ')}; its log has the reason`;
 }

@@ -36,6 +36,8 @@ export type AdmittedChange = Admitted & Pick<Change, 'before' | 'after'>;
 export interface ShellConsent extends Consent {
   /** The command has asked its own question. */
   readonly isConfirmed?: boolean;
+  /** The command tries the settings of PostgreSQL that it changes. */
+  readonly triesSettings?: boolean;
 }
 
 /** The copy for `--plan` and a shadow CIB run no services. */
@@ -107,7 +109,11 @@ export async function admitChange(
   change: Change,
   consent: ShellConsent = {},
 ): Promise<AdmittedChange | undefined> {
-  const admitted = await admitPlan(session, { ...change, ...(await judge(session, change)) }, consent);
+  const judged = await judge(session, change);
+  const findings = judged.findings.filter(
+    ({ cause }) => !consent.triesSettings || cause !== 'untried-setting',
+  );
+  const admitted = await admitPlan(session, { ...change, ...judged, findings }, consent);
   if (admitted === undefined) return undefined;
 
   const { interruptions } = admitted.plan;

@@ -34,6 +34,7 @@ import { readSource } from '../cib/load.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
 import { saveText } from '../cib/show.ts';
 import { waitIfRequested } from '../cib/tool.ts';
+import { tryDeclaredSettings } from '../postgresql/follow-settings.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
 import { sweepNodes } from './sweep.ts';
@@ -71,7 +72,7 @@ export async function runApply(session: Session, words: readonly string[]): Prom
   const source = { name, text: input.text };
   if (offline) return checkOffline(session, source);
   const isCheck = check || plan;
-  const outcome = await applyToCluster(session, source, {
+  const applied = await applyToCluster(session, source, {
     isCheck,
     mayLose: session.options.mayLose,
     mayEmpty: session.options.mayEmpty,
@@ -79,7 +80,8 @@ export async function runApply(session: Session, words: readonly string[]): Prom
     // That refusal names `--force`. A saved `force=yes` must not let a pipeline pass the others.
     waives: cause => cause === 'no-quorum' && session.options.force,
   });
-  if (outcome === undefined) return false;
+  if (applied === undefined) return false;
+  const { outcome, before } = applied;
   if (json) session.writeLine(JSON.stringify(outcome, undefined, 2));
   else if (outcome.plan.problems.length === 0) printOutcome(session, outcome, isCheck);
   if (!reportFindings(session, source, outcome.plan) || !reportRefusal(session, outcome, isCheck))
@@ -88,15 +90,17 @@ export async function runApply(session: Session, words: readonly string[]): Prom
   if (outcome.setUps.length > 0) return false;
 
   if (check && outcome.changed) session.failureStatus = DIFFERENCE_STATUS;
-  return isCheck ? !(check && outcome.changed) : waitIfRequested(session);
+  if (isCheck) return !(check && outcome.changed);
+  return (await tryDeclaredSettings(session, before, source.text)) && waitIfRequested(session);
 }
 
 async function applyToCluster(
   session: Session,
   { text }: Source,
   options: Omit<ApplyRequest, 'prepare'>,
-): Promise<ApplyOutcome | undefined> {
+): Promise<{ readonly outcome: ApplyOutcome; readonly before: ScheduleInput } | undefined> {
   let outcome: ApplyOutcome | undefined;
+  let before: ScheduleInput | undefined;
   await withClient(session, async client => {
     const durations = await queryDurations(session);
     const queryPrimary = createPrimaryQuery(session, { isPreview: options.isCheck });
@@ -104,7 +108,11 @@ async function applyToCluster(
       ...options,
       prepare: async (input: ScheduleInput) => {
         const file = { text, findProvider: createProviderLookup(session) };
-        return { ...(await prepare(session, input, file, { durations })), queryPrimary };
+        const application = await prepare(session, input, file, { durations });
+        before = input;
+        // The command makes that trial.
+        const findings = application.findings.filter(({ cause }) => cause !== 'untried-setting');
+        return { ...application, findings, queryPrimary };
       },
     };
     outcome = await applyFile({ ...client, report: line => session.info(line.trim()) }, request);
@@ -112,7 +120,7 @@ async function applyToCluster(
   });
   // A lost connection must not look like a difference.
   session.failureStatus = 1;
-  return outcome;
+  return outcome && before && { outcome, before };
 }
 
 async function prepare(

@@ -54,7 +54,7 @@ With the id of a watch or a gate, it removes only that, and the rules that follo
       hasPlan: true,
       disturbsProcedures: true,
       help: `NAME= deletes a setting. A node that is offline gets it at its start. A value that a node refuses is taken back.
-If a value needs a restart, the synchronous standby is restarted at once, and the value is taken back if that fails.`,
+Unless a value has the context "user", the synchronous standby is restarted with it at once, and the value is taken back if that fails.`,
       run: async (session, { words: [, ...words] }) =>
         (await import('../postgresql/set-settings.ts')).setSettings(session, words),
       complete: completeService,

@@ -6,12 +6,23 @@ import { listRestartRequests } from '../../core/cib/restart-request.ts';
 import { listDatabases } from '../../core/health/postgresql.ts';
 import { readClusterSettings, type SettingsReport } from '../../core/postgresql/cluster-settings.ts';
 import { collectEffects, settle } from '../../core/rehearsal/settle.ts';
+import { createPlan } from '../../planning/plan.ts';
 import { identifySettings } from '../../postgresql/cluster-file.ts';
+import { tryDeclaredSettings, writeValues } from './follow-settings.ts';
 import { setSettings } from './set-settings.ts';
 
 type Answer = Omit<SettingsReport, 'digest'>;
 
-const IN_EFFECT: Answer = { effect: { awaitsRestart: [], overridden: {} } };
+const IN_EFFECT: Answer = { effect: { awaitsRestart: [], overridden: {}, untried: [] } };
+const UNTRIED: Answer = {
+  effect: {
+    awaitsRestart: [],
+    overridden: {},
+    untried: ['max_wal_size'],
+    lastTried: { max_wal_size: '2GB' },
+  },
+};
+const onAll = (answer: Answer) => ({ a: answer, b: answer, c: answer });
 
 const readSettings = (hosts: DatabaseHosts) =>
   readClusterSettings(listDatabases(hosts.status)[0].primitive.xml);
@@ -27,7 +38,9 @@ async function set(hosts: DatabaseHosts, words: string, answers: Record<string, 
     onPause();
   };
   const { session, takeOutput, takeErrors } = hosts.createSession();
-  const ok = await setSettings(session, words.split(' '));
+  const ok = words.startsWith('primitive')
+    ? await tryDeclaredSettings(session, { cib: hosts.cib, now: NOW }, words)
+    : await setSettings(session, words.split(' '));
   return { ok, output: takeOutput(), errors: takeErrors() };
 }
 
@@ -81,6 +94,42 @@ test('a value with which the standby does not start is taken back, and that fail
   assert.equal(ok, false);
   assert.deepEqual(readSettings(hosts), {});
   assert.deepEqual(hosts.changes, ['b: clean up']);
+});
+
+const writeUntried = ({ cib }: DatabaseHosts) =>
+  writeValues(cib, 'postgresql-server', new Map([['max_wal_size', '16']]));
+
+for (const [command, words] of [
+  ['the repeated command', 'postgresql max_wal_size=16'],
+  ['a command for another setting', 'postgresql jit=off'],
+  ['an unchanged file', 'primitive postgresql-server'],
+])
+  test(`${command} tries the value of an interrupted command, and returns to the last tried one`, async () => {
+    const hosts = new DatabaseHosts();
+    hosts.cib = writeUntried(hosts);
+    const { ok, errors } = await set(hosts, words, onAll(UNTRIED), () => {
+      if (listRestartRequests(hosts.cib).length > 0)
+        hosts.cib = inject(hosts.cib, { operations: ['postgresql-server_start_0@b=1'] }, NOW);
+    });
+
+    assert.match(errors, /start of postgresql on b has failed.*\nERROR: the change is taken back\n$/);
+    assert.equal(ok, false);
+    assert.deepEqual(readSettings(hosts), { max_wal_size: '2GB' });
+  });
+
+test('without a standby, the command calls the value untried', async () => {
+  const hosts = new DatabaseHosts();
+  hosts.cib = inject(hosts.cib, { nodesDown: ['b', 'c'] }, NOW);
+  hosts.settle();
+  const { output, errors } = await set(hosts, 'postgresql max_wal_size=16', { a: UNTRIED });
+  assert.match(output, /^a: max_wal_size is untried\n/);
+  assert.match(errors, /max_wal_size of postgresql: untried, because it has no synchronous standby/);
+});
+
+test('the plan of each other change calls the value untried', () => {
+  const hosts = new DatabaseHosts();
+  const { warnings } = createPlan({ cib: hosts.cib, now: NOW }, writeUntried(hosts));
+  assert.match(warnings.map(({ message }) => message).join(), /the change of max_wal_size is untried/);
 });
 
 test('the command fails if a copy does not answer', async () => {

@@ -34,6 +34,7 @@ import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listStrayCopies } from './stray-copies.ts';
 import { listSwappedAgents } from './swapped-agents.ts';
+import { listUntriedSettings } from './untried-settings.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listWarnings } from './warnings.ts';
 import { listWatchdogsWithDisks } from './watchdog-with-disks.ts';
@@ -114,6 +115,7 @@ function judgeConfiguration(
     ...listRewoundNotes(comparison),
     ...ended,
     ...listEscapedStates(comparison, ended),
+    ...listUntriedSettings(comparison),
     ...listWarnings(comparison).map(flaw => createFinding('doubtful-setting', flaw)),
     ...listIdleMoves({ ...input, cib: changed }, steps).map(flaw => createFinding('idle-move', flaw)),
   ];

@@ -66,6 +66,7 @@ export const RULES = {
   'restarted-tables': refused('harm'),
   'emptied-tables': asked('protection'),
   'accepted-tables': WARNED,
+  'untried-setting': WARNED,
   'unwatched-primary': asked('protection'),
 
   // Mistakes that harm nothing at once.
