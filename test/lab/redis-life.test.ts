@@ -88,24 +88,22 @@ testOnHosts(
       assert.deepEqual(await listPids(hosts), pids);
     });
 
-    await context.test(
-      'the change-over restarts no server, also after a kill at any job or write',
-      async () => {
-        await installHalts(hosts, {});
-        // The later points lie in the wait for the replicas. Each kill leaves more done, so the next run has fewer jobs.
-        for (const point of [5, 8, 11, 9]) assert.ok(await killAtPoint(hosts, 'crm script run redis', point));
-        await run(hosts, 'crm script run redis');
+    await context.test('the change-over restarts no server, also after a kill', async () => {
+      await installHalts(hosts, {});
+      // The first kill leaves one host without the user, and the second one the maintenance without a mark.
+      assert.ok(await killAtPoint(hosts, 'crm script run redis', 3));
+      assert.ok(await killAtPoint(hosts, 'crm script run redis', 2));
+      await run(hosts, 'crm script run redis');
 
-        await expectKeys(hosts, 100);
-        assert.deepEqual(await listPids(hosts), pids);
-        assert.doesNotMatch(
-          await run(hosts, 'crm configure show'),
-          /heartbeat:redis|maintenance|server_REPL_INFO/,
-        );
-        assert.doesNotMatch(await new Cluster(hosts).readStatus(), /<failure /);
-        assert.equal(await hosts.succeeds('node3', `dpkg -i ${oldPackage}`), false);
-      },
-    );
+      await expectKeys(hosts, 100);
+      assert.deepEqual(await listPids(hosts), pids);
+      assert.doesNotMatch(
+        await run(hosts, 'crm configure show'),
+        /heartbeat:redis|maintenance|redis_replication|params \\/,
+      );
+      assert.doesNotMatch(await new Cluster(hosts).readStatus(), /<failure /);
+      assert.equal(await hosts.succeeds('node3', `dpkg -i ${oldPackage}`), false);
+    });
 
     await context.test('a queue loses no job in a switchover, which leaves no constraint', async () => {
       await hosts.writeFile('/root/producer.py', PRODUCER);

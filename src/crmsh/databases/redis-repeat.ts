@@ -94,9 +94,10 @@ export function describeUpkeep(
   const unenrolled = listUnenrolled(request, servers);
   return servers.flatMap(server => {
     const { name, dataFolder, keptFolder, starters } = server;
-    const restarts = replaced.includes(name) || needsRestart(request, server) || isBanned(request, name);
+    const restarts = replaced.includes(name) || needsRestart(request, server);
     return [
-      ...(restarts ? ['start Redis again'] : []),
+      ...(isBanned(request, name) ? ['finish its interrupted set-up'] : []),
+      ...(restarts && server.isRunning ? ['restart Redis'] : []),
       ...starters.filter(({ isEnabled }) => isEnabled).map(unit => `disable ${unit.name}`),
       ...(unenrolled.includes(server) ? ['add the user pacemaker'] : []),
       ...(replaced.includes(name)

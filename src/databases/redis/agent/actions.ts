@@ -159,7 +159,9 @@ export async function notify(context: Context): Result {
 
 export async function start(context: Context): Result {
   // A server that a person has started since the probe would be a second primary.
-  if (findServerProcess(context) !== undefined) return demote(context);
+  if (findServerProcess(context) !== undefined) await demote(context);
+  if (findServerProcess(context) !== undefined) return OCF.ok;
+
   await startServerProcess(context);
 
   const opened = await revisit(context, result => !(result instanceof Absence), context.timeoutMs / 2);

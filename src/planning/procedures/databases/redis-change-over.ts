@@ -15,7 +15,7 @@ import { AGENT, STOCK_AGENT } from '../../../core/redis/attributes.ts';
 import type { Mark } from '../../../core/redis/mark.ts';
 import { getProperties } from '../../../core/redis/record.ts';
 import { getActiveNodes, hasPart } from '../../../core/report/status/resource-properties.ts';
-import { appendChildren, findPath, removeElementAt, updateElementAt } from '../../../core/xml/edit.ts';
+import { appendChildren, findPath, updateElementAt } from '../../../core/xml/edit.ts';
 import {
   attribute,
   child,
@@ -72,8 +72,7 @@ export function isHeld(request: Request): boolean {
 
 function updateElement(
   cib: XmlElement,
-  name: string,
-  id: string,
+  { name, id }: { readonly name: string; readonly id?: string },
   update: (xml: XmlElement) => XmlElement,
 ): XmlElement {
   const path = findPath(cib, xml => xml.name === name && idOf(xml) === id);
@@ -92,24 +91,30 @@ function writeHold(request: Request, purpose: 'hold' | 'release'): DatabaseDecis
         );
 
   const { cib } = request.status;
-  return write(purpose, createWrite(cib, updateElement(cib, 'clone', request.id, update)));
+  return write(purpose, createWrite(cib, updateElement(cib, { name: 'clone', id: request.id }, update)));
 }
 
-function swapAgent(request: Request): DatabaseDecision<never> {
-  const isKept = (pair: XmlElement): boolean => !DROPPED_PARAMETERS.includes(attribute(pair, 'name') ?? '');
-  const swap = (primitive: XmlElement): XmlElement =>
-    withChildren(
-      withAttributes(primitive, AGENT),
-      primitive.children.map(set =>
-        set.name === 'instance_attributes' ? withChildren(set, set.children.filter(isKept)) : set,
-      ),
-    );
+/** Deletes the pairs that match, and each set that has no other. */
+const deletePairs = (parent: XmlElement, isDeleted: (pair: XmlElement) => boolean): XmlElement =>
+  withChildren(
+    parent,
+    parent.children.flatMap(set => {
+      const kept = set.children.filter(pair => !isDeleted(pair));
+      if (kept.length === set.children.length) return set;
+      return kept.length === 0 ? [] : withChildren(set, kept);
+    }),
+  );
 
+function swapAgent(request: Request): DatabaseDecision<never> {
   const { cib } = request.status;
-  const swapped = updateElement(cib, 'primitive', request.server, swap);
-  const stockRecord = findStockRecord(request);
-  const path = stockRecord && findPath(swapped, xml => xml === stockRecord);
-  return write('swap', createWrite(cib, path === undefined ? swapped : removeElementAt(swapped, path)));
+  const isDropped = (pair: XmlElement): boolean => DROPPED_PARAMETERS.includes(attribute(pair, 'name') ?? '');
+  const swapped = updateElement(cib, { name: 'primitive', id: request.server }, primitive =>
+    deletePairs(withAttributes(primitive, AGENT), isDropped),
+  );
+  const cleaned = updateElement(swapped, { name: 'crm_config' }, properties =>
+    deletePairs(properties, pair => pair === findStockRecord(request)),
+  );
+  return write('swap', createWrite(cib, cleaned));
 }
 
 /** The reasons against a change-over that the CIB shows. */
