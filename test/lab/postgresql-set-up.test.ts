@@ -43,7 +43,7 @@ testOnHosts(
     assert.match(await site.run('node1', `${SET_UP} pgdata=${DATA}`, 1), /is \/srv\/data, but pgdata is/);
     assert.match(await site.run('node1', SET_UP, 1), /baskets.*--may-empty/);
     assert.match(
-      await site.run('node1', `${SET_UP} --may-empty`, 1),
+      await site.run('node1', `${SET_UP} --may-empty`, 2),
       /unlogged tables: "Ann's shop".public.baskets.*node2 cannot connect to node1: .*port 5432/s,
     );
     await site.run('node1', `nft delete table inet site && ${SET_UP}`);
@@ -107,7 +107,7 @@ testOnHosts(
       assert.match(await site.run('node1', SET_UP, 1), /node1: PostgreSQL refuses the login of the agent/);
 
       await site.run('node1', 'systemctl stop postgresql@15-main');
-      const output = await site.run('node1', `timeout 90 ${SET_UP}`, 1);
+      const output = await site.run('node1', `timeout 90 ${SET_UP}`, 2);
       const [, rule, file, reload] = /add "(.*?)" as the first line of (\S+), .* "(.*?)"/.exec(output);
       await site.run('node1', `sed -i '1i ${rule}' ${file} && ${reload}`);
       await waitForStandby('node2');

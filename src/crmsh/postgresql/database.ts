@@ -37,6 +37,12 @@ export async function readDatabase(session: Session, values: Values): Promise<Da
   return { ...request, record: findRecord(request.status, request.server), keepsOld };
 }
 
+export const updateDatabase = (database: Database, request: Request): Database => ({
+  ...database,
+  ...request,
+  record: findRecord(request.status, request.server),
+});
+
 /** Fails if the record has changed since it was read. */
 export async function recordPrimary(
   session: Session,

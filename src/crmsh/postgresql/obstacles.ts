@@ -1,4 +1,5 @@
 /** The reasons for which the scripts refuse to change the hosts. */
+import { assert } from '../../core/base/assert.ts';
 import { holds, withoutEnd } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
@@ -62,6 +63,24 @@ export function listSetupObstacles(
 /** The set-up takes the server of this copy from systemd. */
 export const isUnprepared = ({ parameters }: Request, { password }: Copy): boolean =>
   parameters === undefined || password === undefined;
+
+/** A repetition of the first command must not replace the copies that it has made. */
+export function selectReplaced(
+  { replaced, parameters, primary, keepsOld }: Database,
+  source: Copy,
+  copies: readonly Copy[],
+): readonly Copy[] {
+  const isRepetition = parameters !== undefined && primary !== undefined;
+  return copies.filter(({ name, position, hasData, mark, isGivenUp }) => {
+    if (!replaced.includes(name)) return false;
+    assert(name !== source.name, 'the data of the primary are never given up');
+    // Data that wait for their copy get the new choice, whether they are kept.
+    if (!hasData && (!keepsOld || (isGivenUp && !isRepetition))) return true;
+    if (isRepetition) return hasData && position?.system !== source.position?.system;
+    // The mark of deleted data can still be a conflict.
+    return hasData || mark !== undefined;
+  });
+}
 
 /** These also count for a copy whose data are replaced. */
 function listHostObstacles(request: Request, source: Copy, copy: Copy): readonly string[] {

@@ -4,7 +4,6 @@ import { type ProcedureClient, performWrite } from '../../client/procedure.ts';
 import { ObservationError, runSteps } from '../../client/procedure-runner.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
-import { findRecord } from '../../core/postgresql/record.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import {
   describeOldData,
@@ -30,6 +29,7 @@ import {
   giveUpCopies,
   listOnlineHosts,
   recordPrimary,
+  updateDatabase,
   type Values,
 } from './database.ts';
 import { watchCopies } from './watch-copies.ts';
@@ -40,7 +40,7 @@ interface Observation extends Database {
 
 async function observe(session: Session, client: ProcedureClient, database: Database): Promise<Observation> {
   const status = readClusterStatus(await client.readInput());
-  const present = { ...database, status, record: findRecord(status, database.server) };
+  const present = updateDatabase(database, { ...database, status });
   const copies = await runSetup(session, listOnlineHosts(present), () => ({ ...database.parameters }), {
     purpose: 'check PostgreSQL',
   });

@@ -46,7 +46,8 @@ async function runScript(
     if (call.kind !== 'cib') return { ok: true, output: element('attributes', {}, states) };
     const outcome = performCall(cib, call, { validate: () => [] });
     if (outcome.ok) cib = outcome.cib;
-    if (call.operation !== 'query') changes.push(/generation=[^"]*/.exec(formatXml(cib))?.[0] ?? '');
+    if (call.operation !== 'query' && call.section !== 'status')
+      changes.push(/generation=[^"]*/.exec(formatXml(cib))?.[0] ?? '');
     return provisional && call.operation !== 'query' ? { ok: true, provisional } : outcome;
   };
   const runCommand = async ({ operation, input, host = 'a' }: HostCommand) => {

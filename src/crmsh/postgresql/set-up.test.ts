@@ -26,7 +26,7 @@ test('the first run warns of unlogged tables, admits addresses for names, and ac
   assert.match(errors, /unlogged tables: baskets/);
   assert.equal(
     hosts.changes.slice(2).join(', '),
-    'c: admit 192.0.2.1,192.0.2.2,192.0.2.3, a: take over, a: seek timeline, a: accept, b: take over, b: give up data, c: take over, c: accept',
+    'c: admit 192.0.2.1,192.0.2.2,192.0.2.3, b: take over, b: give up data, c: take over, c: accept, a: take over, a: seek timeline, a: accept',
   );
 });
 
@@ -148,7 +148,13 @@ const POWER = 'primitive power stonith:fence_xvm\n';
 const HOSTS = ['a', 'b'].map((name, i) => ({ name, host: name, address: `192.0.2.${i + 1}` }));
 const COPY = { ...FACTS, position: onFirstTimeline(9) };
 const RECORD = { system: '7', generation: 2, primary: 'a' };
-const EXISTING = { parameters: { pgdata: '/data' }, record: RECORD };
+const EXISTING = {
+  text: `${POWER}primitive db ocf:pacemaker:PostgreSQL params pgdata=/data
+clone postgresql db meta promotable=true
+property db-record: db_REPL_INFO="system=7 generation=2 primary=a"`,
+  parameters: { pgdata: '/data' },
+  record: RECORD,
+};
 
 interface Situation extends Partial<Database> {
   readonly text?: string;
@@ -173,10 +179,10 @@ async function run({ text = POWER, facts = {}, given, failingStep, isTakeover, .
       return { status: Number((own[0] ?? `survey ${host}`) === failingStep), errors: 'broken', output };
     },
     {
-      clock: { sleep: async () => undefined },
+      clock: { sleep: async () => undefined, elapsedMs: () => 0, hostTime: () => ({ now: status.now }) },
       connect: async () => ({
         request: async call => {
-          if (call.kind !== 'cib') return { ok: true };
+          if (call.kind !== 'cib' || call.section === 'status') return { ok: true };
           if (call.operation === 'query') return performCall(status.cib, call, { validate: () => [] });
           steps.push('write');
           return { ok: false, refusal: 'failed', message: 'refused' };
@@ -275,17 +281,17 @@ for (const [title, situation, expected] of [
   [
     'the cluster gets no database whose server has not stopped',
     { failingStep: 'stop b' },
-    'admit a, admit b, stop a, stop b',
+    'admit a, admit b, stop b',
   ],
   [
     'the cluster gets no database without its record',
     { text: NEIGHBOURS, replaced: ['b'] },
-    'admit a, admit b, stop a, stop b, replace b, write',
+    'admit a, admit b, stop b, replace b, stop a, write',
   ],
   [
     'a later run stops a new node, but never the primary',
     { ...EXISTING, facts: { a: { role: 'primary', password: undefined }, b: { password: undefined } } },
-    'admit a, admit b, stop b',
+    'stop b, admit a, admit b',
   ],
 ] as const)
   test(title, async () => {

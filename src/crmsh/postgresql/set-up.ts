@@ -1,29 +1,42 @@
 /** `crm script run postgresql`. A later run prepares a new node, or replaces the data of one. */
-import { randomBytes } from 'node:crypto';
-import { isIP } from 'node:net';
-import { assert } from '../../core/base/assert.ts';
+import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import { quote } from '../../core/crm-language/words.ts';
 import { type ClusterSettings, SETTING_PREFIX } from '../../core/postgresql/cluster-settings.ts';
+import {
+  type Creation,
+  describeRemains,
+  describeUnknownEnd,
+  needsServers,
+} from '../../planning/procedures/databases/creation.ts';
+import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
+import {
+  type CopiesGoal,
+  type CopyStep,
+  decideFirstRun,
+  decideLaterRun,
+  hasGivenUp,
+  refuseSilentCopies,
+} from '../../planning/procedures/databases/prepare-copies.ts';
 import { formatFinding, selectRefusals } from '../../planning/risks/finding.ts';
 import { judgeUnloggedTables } from '../../planning/risks/unlogged-tables.ts';
-import type { SetupJob } from '../../postgresql/setup-messages.ts';
+import { reportResult } from '../cib/client.ts';
 import { configure } from '../databases/configure.ts';
-import type { Host } from '../databases/request.ts';
+import { type DatabaseProcedure, observeHosts, runDatabaseSteps } from '../databases/procedure.ts';
 import {
   findChangedValue,
   findFirstRunProblem,
   listRivals,
   type Rivalry,
 } from '../databases/request-checks.ts';
-import { runSetup } from '../hosts/postgresql-jobs.ts';
 import { readPairs } from '../hosts/run-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { describeFork } from './audits.ts';
-import { type Copy, type Database, describeReplacement, recordPrimary, type Values } from './database.ts';
-import { isUnprepared, listSetupObstacles } from './obstacles.ts';
+import { type Copy, type Database, describeReplacement, updateDatabase, type Values } from './database.ts';
+import { isUnprepared, listSetupObstacles, selectReplaced } from './obstacles.ts';
+import { createCopyAccess, inspectCopy } from './set-up-jobs.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
 import { watchCopies } from './watch-copies.ts';
 
@@ -55,61 +68,44 @@ const createRivalry = ({ pgdata }: Copy): Rivalry => ({
   },
 });
 
-async function survey(session: Session, database: Database, values: Values): Promise<Survey | Failure> {
+const lackPrimary = (id: string): Failure =>
+  failWith(`${id} exists, and has no primary now: see "crm cluster health"`);
+
+/** The folders of this copy count for all hosts. */
+async function inspectSource(session: Session, database: Database, values: Values): Promise<Copy | Failure> {
   const { id, hosts, parameters, record, primary } = database;
+  const host = hosts.find(({ name }) => name === (parameters === undefined ? primary : record?.primary));
+  if (host === undefined) return lackPrimary(id);
+
+  const source = await inspectCopy(session, database, host, parameters ?? values);
+  const isLeaderless = !isExpectedFailure(source) && parameters !== undefined && source.role !== 'primary';
+  return isLeaderless ? lackPrimary(id) : source;
+}
+
+/** Returns the copies to give up. */
+function judgeCopies(
+  database: Database,
+  values: Values,
+  { name, copies }: { readonly name: string; readonly copies: readonly Copy[] },
+): readonly Copy[] | Failure {
+  const { id, parameters, record } = database;
   const problem = findRequestProblem(database, values);
   if (problem !== undefined) return failWith(problem);
-  const isSource = ({ name }: Host): boolean =>
-    name === (parameters === undefined ? primary : record?.primary);
-  const ask = (host: Host): SetupJob => ({
-    audits: true,
-    checksOptions: parameters === undefined,
-    routesTo: hosts.filter(peer => peer !== host).map(({ address }) => address),
-  });
-  const first = await runSetup(session, hosts.filter(isSource), host => ({
-    ...(parameters ?? values),
-    ...ask(host),
-  }));
-  if (isExpectedFailure(first)) return first;
-  const [source] = first;
-  if (source === undefined || (parameters !== undefined && source.role !== 'primary'))
-    return failWith(`${id} exists, and has no primary now: see "crm cluster health"`);
-  const others = await runSetup(
-    session,
-    hosts.filter(host => !isSource(host)),
-    host => ({ ...parameters, pgdata: source.pgdata, bindir: source.bindir, ...ask(host) }),
+
+  const source = expectDefined(
+    copies.find(copy => copy.name === name),
+    'the copy of the source',
   );
-  if (isExpectedFailure(others)) return others;
-  const copies = [source, ...others];
+  // After a failover, a copy of `replace=` can be the only one with all commits.
+  if (parameters !== undefined && (record?.primary !== name || source.role !== 'primary'))
+    return failWith(`${name} is no longer the primary of ${id}`);
+
   return (
     failWithAny([
       ...(parameters === undefined ? listRivals(database, createRivalry(source), values) : []),
       ...listSetupObstacles(database, source, copies),
-    ]) ?? { source, copies }
+    ]) ?? selectReplaced(database, source, copies)
   );
-}
-
-/** A repetition of the first command must not replace the copies that it has made. */
-function selectReplaced(
-  { replaced, parameters, primary, keepsOld }: Database,
-  source: Copy,
-  copies: readonly Copy[],
-): readonly Copy[] {
-  const isRepetition = parameters !== undefined && primary !== undefined;
-  return copies.filter(({ name, position, hasData, mark, isGivenUp }) => {
-    if (!replaced.includes(name)) return false;
-    assert(name !== source.name, 'the data of the primary are never given up');
-    // Data that wait for their copy get the new choice, whether they are kept.
-    if (!hasData && (!keepsOld || (isGivenUp && !isRepetition))) return true;
-    if (isRepetition) return hasData && position?.system !== source.position?.system;
-    // The mark of deleted data can still be a conflict.
-    return hasData || mark !== undefined;
-  });
-}
-
-interface Survey {
-  readonly source: Copy;
-  readonly copies: readonly Copy[];
 }
 
 /** A later run never stops the primary. */
@@ -128,41 +124,6 @@ function describePreparation({ name, role, audit, side }: Copy): readonly string
   ];
 }
 
-const listAddresses = (copy: Copy): readonly string[] => [
-  ...(isIP(copy.address) !== 0 ? [copy.address] : []),
-  ...copy.sources,
-];
-
-/** No server stops before all hosts admit their peers. */
-async function prepareHosts(
-  session: Session,
-  database: Database,
-  { source, copies }: Survey,
-): Promise<true | Failure> {
-  const isNew = database.parameters === undefined;
-  const places = { ...database.parameters, pgdata: source.pgdata, bindir: source.bindir };
-  // The primary is the first copy. If it has lost its file, the standbys still have the valid password.
-  const holder = isNew ? source : copies.find(copy => copy.password !== undefined);
-  const password = holder?.password ?? randomBytes(24).toString('hex');
-  const peers = [...new Set(copies.flatMap(listAddresses))];
-  const admitted = await runSetup(session, copies, ({ address }) => ({
-    ...places,
-    access: { password, address, peers },
-  }));
-  if (isExpectedFailure(admitted)) return admitted;
-  const replaced = selectReplaced(database, source, copies);
-  const stopped = await runSetup(session, copies, copy => ({
-    ...places,
-    stopsServer: needsStop(database, source, copy),
-    seeksFreeTimeline: isNew && copy === source,
-    givesUp: replaced.includes(copy) ? 'data' : undefined,
-    deletesOld: !database.keepsOld,
-    // Later, a timeline that the agent has not begun is a person's work.
-    accepts: isNew && copy.hasData && !replaced.includes(copy),
-  }));
-  return isExpectedFailure(stopped) ? stopped : true;
-}
-
 /**
  * Gives the settings to the primitive, whose statement precedes that of the clone. After a major upgrade the database is set up again.
  * Without them, its agent would delete conf.d/cluster.conf, and an `archive_command` there would end.
@@ -171,6 +132,68 @@ function addSettings(statements: string, settings: ClusterSettings): string {
   const pairs = Object.entries(settings).map(([name, value]) => `${SETTING_PREFIX}${name}=${quote(value)}`);
   if (pairs.length === 0) return statements;
   return statements.replace(/\n(?=clone )/, () => ` meta ${pairs.join(' ')}\n`);
+}
+
+interface Survey {
+  readonly source: Copy;
+  /** The source is the first one. */
+  readonly copies: readonly Copy[];
+  readonly replaced: readonly Copy[];
+}
+
+async function survey(session: Session, database: Database, values: Values): Promise<Survey | Failure> {
+  const problem = findRequestProblem(database, values);
+  if (problem !== undefined) return failWith(problem);
+  const source = await inspectSource(session, database, values);
+  if (isExpectedFailure(source)) return source;
+
+  const others = await observeHosts(
+    { access: createCopyAccess(session, database, source), request: database },
+    database.hosts.filter(({ name }) => name !== source.name),
+  );
+  const copies = [source, ...others.servers];
+  const replaced = refuseSilentCopies(others) ?? judgeCopies(database, values, { name: source.name, copies });
+  return isExpectedFailure(replaced) ? replaced : { source, copies, replaced };
+}
+
+function listWarnings({ id, parameters }: Database, { source, copies, replaced }: Survey): readonly string[] {
+  // Settings in the data folder arrive with the copy.
+  const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
+  const forks = parameters === undefined ? [] : replaced.flatMap(copy => describeFork(id, source, copy));
+  const ofHosts = configured.flatMap(copy => listSettingWarnings(copy).map(text => `${copy.name}: ${text}`));
+  return [...ofHosts, ...compareSettings(configured), ...forks];
+}
+
+function createProcedure(
+  database: Database,
+  values: Values,
+  { source, text }: { readonly source: string; readonly text: string },
+): DatabaseProcedure<Copy, CopyStep> {
+  const { id, hosts, parameters, status } = database;
+  const judge = ({ request, servers }: DatabaseFacts<Copy>): readonly Copy[] | Failure =>
+    judgeCopies(updateDatabase(database, request), values, { name: source, copies: servers });
+
+  if (parameters !== undefined)
+    return {
+      selectHosts: (_, past) => (hasGivenUp(past) ? [] : hosts),
+      decide: (facts, past) => decideLaterRun({ source, judge }, facts, past),
+      advice: `the hosts of ${id} are changed only in part: correct that, and repeat the command`,
+    };
+
+  const goal: CopiesGoal<Copy> & Creation = {
+    source,
+    judge,
+    program: 'PostgreSQL',
+    text,
+    knownNodes: status.nodes.map(({ name }) => name),
+    recordedNode: source,
+  };
+  return {
+    selectHosts: (_, past) => (needsServers(past) ? hosts : []),
+    decide: (facts, past) => decideFirstRun(goal, facts, past),
+    giveBack: (facts, past) => describeRemains(goal, facts, { past, stoppingStep: 'hand-over' }),
+    advice: describeUnknownEnd(goal),
+  };
 }
 
 /** Checks everything before it stops a server. */
@@ -189,7 +212,7 @@ export async function setUpDatabase(
   };
   const surveyed = await survey(session, database, values);
   if (isExpectedFailure(surveyed)) return surveyed;
-  const { source, copies } = surveyed;
+  const { source, copies, replaced } = surveyed;
 
   // The first run restarts a server that the cluster does not have yet, so no plan shows that. A later run never stops the primary.
   const tables = isNew ? (source.audit?.unloggedTables ?? []) : [];
@@ -203,7 +226,7 @@ export async function setUpDatabase(
   const inherited = (isNew && source.audit?.clusterSettings) || {};
   const text = addSettings(filled.text, inherited);
   if (isNew && !(await configure(session, text, { commits: false }))) return false;
-  const replaced = selectReplaced(database, source, copies);
+
   session.writeLine('all nodes: store a password for the replication, and admit the nodes in pg_hba.conf');
   for (const line of copies.filter(copy => needsStop(database, source, copy)).flatMap(describePreparation))
     session.writeLine(line);
@@ -213,17 +236,17 @@ export async function setUpDatabase(
   const names = Object.keys(inherited).join(', ');
   if (names !== '')
     session.writeLine(`It keeps the settings of conf.d/cluster.conf on ${source.name}: ${names}`);
-  // Settings in the data folder arrive with the copy.
-  const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
-  const forks = isNew ? [] : replaced.flatMap(copy => describeFork(database.id, source, copy));
-  const ofHosts = configured.flatMap(copy => listSettingWarnings(copy).map(text => `${copy.name}: ${text}`));
-  const warnings = [...ofHosts, ...compareSettings(configured), ...forks, ...unlogged.map(formatFinding)];
-  for (const warning of warnings) session.warn(warning);
+  for (const warning of [...listWarnings(database, surveyed), ...unlogged.map(formatFinding)])
+    session.warn(warning);
   if (isPlan) return true;
-  if (!session.accept(await prepareHosts(session, database, surveyed))) return false;
-  if (isNew) {
-    if (!session.accept(await recordPrimary(session, database, source))) return false;
-    if (!(await configure(session, text, { commits: true }))) return false;
-  }
-  return watchCopies(session, { ...database, parameters: { ...parameters, pgdata, bindir } });
+
+  const subject = { access: createCopyAccess(session, database, source), request: database };
+  const procedure = createProcedure(database, values, { source: source.name, text });
+  if (!(await runDatabaseSteps(session, subject, procedure))) return false;
+
+  const watched = await watchCopies(session, { ...database, parameters: { ...parameters, pgdata, bindir } });
+  return (
+    watched === true ||
+    reportResult(session, { outcome: 'failed', lines: watched.parts ?? [watched.message] })
+  );
 }

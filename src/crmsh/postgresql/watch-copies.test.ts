@@ -69,6 +69,6 @@ test('the set-up ends within seconds if the login rules of a started server refu
 
   const { status, errors } = await hosts.crm('script run postgresql');
   assert.match(errors, /ERROR: b: add this line/);
-  assert.equal(status, 1);
+  assert.equal(status, 2);
   assert.ok(seconds < 10, `${seconds} s`);
 });

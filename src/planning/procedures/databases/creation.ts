@@ -60,7 +60,7 @@ export const describeContinuation = (id: string): string =>
 
 /** The last line if the cluster does not answer. */
 export const describeUnknownEnd = ({ program }: Creation): string =>
-  `servers of ${program} can be stopped. No data are deleted: repeat the command`;
+  `servers of ${program} can be stopped: repeat the command`;
 
 /**
  * The give-back. It starts no server: the clients of two servers would write to different data, and a commit without a reply can

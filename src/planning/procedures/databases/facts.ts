@@ -1,8 +1,9 @@
 /** The facts and the actions of the procedures that set a database up, or change its servers. */
+import type { Failure } from '../../../core/base/failure.ts';
 import type { Values } from '../../../core/crm-language/recipes/parameter-types.ts';
 import type { ClientRequest } from '../../../core/messages/client.ts';
 import type { ClusterStatus } from '../../../core/status/cluster-status.ts';
-import { act, type Decision, type Past } from '../decision.ts';
+import { act, type Decision, type Past, stop } from '../decision.ts';
 import type { ClusterHost } from '../setup/operations.ts';
 
 export interface Host extends ClusterHost {
@@ -57,6 +58,8 @@ export type DatabaseAction<Step> =
 
 export type DatabasePast<Step> = Past<DatabaseAction<Step>>;
 export type DatabaseDecision<Step> = Decision<DatabaseAction<Step>>;
+
+export const stopWith = ({ message, parts = [message] }: Failure): Decision<never> => stop(...parts);
 
 export const hasTried = ({ attempts }: DatabasePast<unknown>, kind: 'record' | 'create'): boolean =>
   attempts.some(({ action }) => action.kind === kind);

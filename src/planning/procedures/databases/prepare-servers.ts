@@ -15,6 +15,7 @@ import {
   type DatabasePast,
   listStepNodes,
   runOnce,
+  stopWith,
 } from './facts.ts';
 
 /** `src/databases/job.ts` describes them. */
@@ -61,7 +62,7 @@ export function decidePreparation<Server extends ServerState>(
   if (end !== undefined) return end;
 
   const choice = refuseSilences(facts) ?? goal.choose(facts);
-  if (isExpectedFailure(choice)) return stop(...(choice.parts ?? [choice.message]));
+  if (isExpectedFailure(choice)) return stopWith(choice);
   if (choice.leader !== goal.leader) return stop('another server would start first than in the plan');
 
   return stopServers(goal, facts, past) ?? prepareData(goal, facts, past) ?? createResources(goal, past);
