@@ -211,7 +211,7 @@ const RUNS: readonly (readonly [string, string, Situation, string])[] = [
     'the primary of Redis writes its append-only file before any server stops',
     `${REDIS} primary=b replace=a`,
     { a: RUNNING, b: RUNNING },
-    'b persist, a stop, b stop, b lead, a replace, record, commit',
+    'b persist, a stop, record, b stop, b lead, a replace, record, commit',
   ],
   ['keys that arrive before the stop end the set-up', REDIS, { laterB: KEYS }, 'b stop'],
   [

@@ -51,7 +51,7 @@ export function createResources(
   { text, recordedNode }: Creation,
   past: DatabasePast<unknown>,
 ): DatabaseDecision<never> {
-  const needsRecord = recordedNode !== undefined && !hasTried(past, 'record');
+  const needsRecord = recordedNode !== undefined && past.attempts.at(-1)?.action.kind !== 'record';
   return needsRecord ? act({ kind: 'record', node: recordedNode }) : act({ kind: 'create', text });
 }
 

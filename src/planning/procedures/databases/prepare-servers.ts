@@ -7,12 +7,13 @@
  */
 import { type Failure, failWithAny, isExpectedFailure } from '../../../core/base/failure.ts';
 import type { Values } from '../../../core/crm-language/recipes/parameter-types.ts';
-import { stop } from '../decision.ts';
+import { act, stop } from '../decision.ts';
 import { type Creation, checkCluster, createResources } from './creation.ts';
 import {
   type DatabaseDecision,
   type DatabaseFacts,
   type DatabasePast,
+  hasTried,
   listStepNodes,
   runOnce,
   stopWith,
@@ -70,7 +71,7 @@ export function decidePreparation<Server extends ServerState>(
 
 /** One at a time, and the leader last: so the last server of a Galera has all commits. */
 function stopServers<Server extends ServerState>(
-  { program, leader, persistsLeader }: PreparationGoal<Server>,
+  { program, leader, persistsLeader, recordedNode }: PreparationGoal<Server>,
   { servers }: DatabaseFacts<Server>,
   past: DatabasePast<unknown>,
 ): DatabaseDecision<PreparingStep> | undefined {
@@ -78,11 +79,18 @@ function stopServers<Server extends ServerState>(
   const restarted = servers.find(({ name, isRunning }) => isRunning && stopped.includes(name));
   if (restarted !== undefined) return stop(`${restarted.name}: something has started ${program} again`);
 
-  const leaders = servers.filter(({ name }) => name === leader);
-  const persisting = leaders.filter(({ isRunning }) => isRunning && persistsLeader);
-  const sequence = [...servers.filter(({ name }) => name !== leader), ...leaders];
-  const remaining = sequence.filter(({ name }) => !stopped.includes(name));
-  return runOnce(past, 'persist', persisting) ?? runOnce(past, 'stop', remaining.slice(0, 1));
+  const { leaders = [], followers = [] } = Object.groupBy(servers, ({ name }) =>
+    name === leader ? 'leaders' : 'followers',
+  );
+  const running = leaders.filter(({ isRunning }) => isRunning);
+  const nextFollower = followers.filter(({ name }) => !stopped.includes(name)).slice(0, 1);
+  const next = runOnce(past, 'persist', persistsLeader ? running : []) ?? runOnce(past, 'stop', nextFollower);
+  if (next !== undefined) return next;
+
+  // Only while the leader runs can the choice see that the record of an earlier resource is outdated.
+  if (recordedNode !== undefined && running.length > 0 && !hasTried(past, 'record'))
+    return act({ kind: 'record', node: recordedNode });
+  return runOnce(past, 'stop', leaders);
 }
 
 function prepareData<Server extends ServerState>(
