@@ -43,6 +43,8 @@ export class Injector {
   events: SweptHosts['events'] = {};
   /** The fault, when it has occurred. */
   injected: string | undefined;
+  /** The label of the step that it has met. */
+  faultyStep: string | undefined;
   readonly #target: Target | undefined;
   #changes = 0;
 
@@ -64,6 +66,7 @@ export class Injector {
     this.steps.set(key, step);
     if (fault === undefined) return perform();
     this.injected = fault;
+    this.faultyStep = step.label;
     if (READ_FAULTS.includes(fault)) return fault === 'failure' ? results.failed : results.unknown;
     const result = await perform();
     // A signal without a listener ends a process.
