@@ -8,7 +8,7 @@ import { POSTGRESQL_TRIALS } from './postgresql-scenarios.ts';
 import { SERVER_TRIALS } from './server-scenarios.ts';
 import { isInShare } from './share.ts';
 
-const SPACING = 25;
+const SPACING = 40;
 
 /** The later runs of PostgreSQL are quick. Of the others, one scenario of each database meets each kill. */
 const isAlwaysTried = (title: string, name: string): boolean =>
