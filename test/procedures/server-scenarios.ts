@@ -127,6 +127,7 @@ function createTrial(scenario: Scenario, injector: Injector): DatabaseTrial {
     const lacking = rows.filter(({ node, row }) => !replaced.includes(node) && !served.includes(row));
     return [
       ...(isManaged && !isEnabled && !isHalfMoved ? [] : [`the cluster alone does not run ${name}`]),
+      ...(servers[name].secret === servers.a.secret ? [] : [`${name} has another secret than a`]),
       ...lacking.map(({ row }) => `${name} lacks "${row}"`),
     ];
   };

@@ -1,8 +1,16 @@
-/** Hosts on paper with Redis or MariaDB, whose data are named rows. As the real agents do, theirs copy the first server over all others. */
+/** Hosts on paper with Redis or MariaDB, whose data are named rows. Their agents copy the first server over all others, and check nothing. */
+import assert from 'node:assert/strict';
+import { performCall } from '../../../src/core/cib/perform-call.ts';
+import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import type { ClientReply } from '../../../src/core/messages/client.ts';
-import { formatXml } from '../../../src/core/xml/format.ts';
+import {
+  createRecordWrite,
+  getProperties,
+  readRecord,
+  type StoreRecord,
+} from '../../../src/core/redis/record.ts';
 import type { GaleraFacts } from '../../../src/databases/galera/steps.ts';
-import type { Job, ServerFacts, Step } from '../../../src/databases/job.ts';
+import type { Job, ServerFacts } from '../../../src/databases/job.ts';
 import type { RedisFacts } from '../../../src/databases/redis/steps.ts';
 import type { HostResult } from '../../../src/system/ssh/host-command.ts';
 import { NAMES, NODES, PaperHosts } from './paper-hosts.ts';
@@ -23,6 +31,8 @@ export interface FakeServer {
   isLogged: boolean;
   /** Redis: its file has `appendonly`, so a start ignores the dump. */
   isAppendOnly: boolean;
+  /** Redis: the password of the agent's user. */
+  secret: string | undefined;
   /** MariaDB: its position in a Galera. */
   state: GaleraFacts['state'];
 }
@@ -36,6 +46,7 @@ const STOCK_SERVER: FakeServer = {
   isHalfMoved: false,
   isLogged: false,
   isAppendOnly: false,
+  secret: undefined,
   state: undefined,
 };
 
@@ -58,7 +69,7 @@ export abstract class ServerHosts extends PaperHosts {
 
   protected abstract describe(server: FakeServer, common: ServerFacts): ServerFacts;
   /** The part of a step that differs between the programs. */
-  protected abstract perform(server: FakeServer, step: Step): void;
+  protected abstract perform(server: FakeServer, job: Job): void;
   /** The node that the agent promotes first. */
   protected abstract findFirst(): string;
   protected abstract listPromotable(): readonly string[];
@@ -107,7 +118,8 @@ export abstract class ServerHosts extends PaperHosts {
   }
 
   protected runJob(host: string, input: string): HostResult {
-    const { step }: Job = JSON.parse(input);
+    const job: Job = JSON.parse(input);
+    const { step } = job;
     const server = this.servers[host];
     if (step === 'inspect') return { status: 0, errors: '', output: JSON.stringify(this.#inspect(server)) };
 
@@ -123,7 +135,7 @@ export abstract class ServerHosts extends PaperHosts {
       const keptRows = [...server.keptRows, ...server.rows];
       Object.assign(server, { rows: [], keptRows, isHalfMoved: false, state: undefined });
     }
-    this.perform(server, step);
+    this.perform(server, job);
     return { status: 0, output: '', errors: '' };
   }
 
@@ -149,30 +161,64 @@ export class RedisHosts extends ServerHosts {
     super.start(server);
   }
 
-  protected describe({ isAppendOnly, isLogged, isManaged }: FakeServer, common: ServerFacts): RedisFacts {
+  get #record(): StoreRecord | undefined {
+    return readRecord(getProperties(this.cib), 'redis-server');
+  }
+
+  /** The promoted server marks its keys, and lists its replicas. */
+  override settle(): void {
+    super.settle();
+    const record = this.#record;
+    if (record === undefined || !this.servers[record.primary].isManaged) return;
+
+    const replicas = NAMES.filter(name => name !== record.primary && this.servers[name].isManaged);
+    const draft = new CibDraft(this.cib);
+    for (const name of replicas) draft.setTransientAttribute(name, 'redis-server-state', 'replica');
+    this.cib = draft.toCib();
+    if (record.mark !== undefined && record.replicas.length === replicas.length) return;
+
+    const next = { ...record, replicas, mark: { store: record.store, generation: 1, count: 1 } };
+    const write = createRecordWrite(getProperties(this.cib), 'redis-server', next);
+    const outcome = performCall(this.cib, write, { validate: () => [] });
+    assert.ok(outcome.ok);
+    this.cib = outcome.cib;
+  }
+
+  protected describe(server: FakeServer, common: ServerFacts): RedisFacts {
+    const { isRunning, isAppendOnly, isManaged, rows, secret } = server;
+    const isReplicating = isManaged && server !== this.servers[this.findFirst()];
+    const process = {
+      run: 'one',
+      keys: rows.length,
+      mark: isManaged ? this.#record?.mark : undefined,
+      isWritable: !isReplicating,
+      isReplicating,
+      isOfUnit: !isManaged,
+    };
     return {
       ...common,
       file: '/redis.conf',
       addresses: ['*'],
       port: '6379',
       isProtected: false,
-      lacksPrimaryPassword: false,
       isAppendOnly,
-      ignoredDump: common.hasData && !common.isRunning && !isLogged ? '/data/dump.rdb' : undefined,
-      isLogging: common.isRunning && isLogged,
-      isReplicating: isManaged,
+      ignoredDump: common.hasData && !isRunning && !isAppendOnly ? '/data/dump.rdb' : undefined,
+      secret,
+      isEnrolled: secret !== undefined,
+      process: isRunning ? process : undefined,
     };
   }
 
-  protected perform(server: FakeServer, step: Step): void {
+  protected perform(server: FakeServer, { step, values }: Job): void {
+    if (step === 'stop') return;
     if (step === 'persist') server.isLogged = true;
-    if (step !== 'stop') server.isAppendOnly = true;
+    else server.secret = values?.secret;
+    server.isAppendOnly ||= server.isLogged || server.rows.length === 0;
   }
 
   /** Without a record, any server can win. */
   protected findFirst(): string {
-    const emptyNode = NAMES.find(name => this.servers[name].rows.length === 0);
-    return /(?<=_REPL_INFO" value=")\w+/.exec(formatXml(this.cib))?.[0] ?? emptyNode ?? 'a';
+    return this.#record?.primary ?? NAMES.find(name => this.servers[name].rows.length === 0) ?? 'a';
   }
 
   protected listPromotable(): readonly string[] {
@@ -218,7 +264,7 @@ export class GaleraHosts extends ServerHosts {
     };
   }
 
-  protected perform(server: FakeServer, step: Step): void {
+  protected perform(server: FakeServer, { step }: Job): void {
     if (step === 'lead') server.state = { uuid: `begun at ${this.changes.length}`, isLast: true };
   }
 
