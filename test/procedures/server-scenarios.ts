@@ -140,7 +140,8 @@ function createTrial(scenario: Scenario, injector: Injector): DatabaseTrial {
     events,
     isUnsafe: change => {
       const [node = '', step] = change.split(': ');
-      if (step === 'persist') return false;
+      // These steps stop no server, and move no data.
+      if (step === 'persist' || step === 'admit' || step === 'configure') return false;
       return hosts.status.resourceById.has(id) || (step === 'replace' && !replaced.includes(node));
     },
     listLosses: () => [

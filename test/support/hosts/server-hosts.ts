@@ -50,6 +50,9 @@ const STOCK_SERVER: FakeServer = {
   state: undefined,
 };
 
+/** Their server can run, or be stopped. */
+const STEPS_FOR_ANY_SERVER: readonly string[] = ['stop', 'admit', 'configure'];
+
 export interface ServerSetting {
   /** The differences from a server that its package has just started. */
   readonly servers: Readonly<Record<string, Partial<FakeServer>>>;
@@ -124,7 +127,7 @@ export abstract class ServerHosts extends PaperHosts {
     if (step === 'inspect') return { status: 0, errors: '', output: JSON.stringify(this.#inspect(server)) };
 
     this.change(`${host}: ${step}`);
-    const isFit = step === 'stop' || server.isRunning === (step === 'persist');
+    const isFit = STEPS_FOR_ANY_SERVER.includes(step) || server.isRunning === (step === 'persist');
     if (!isFit) return { status: 1, output: '', errors: 'the server is not as this step needs it' };
 
     if (step === 'stop') {
@@ -256,7 +259,13 @@ export class GaleraHosts extends ServerHosts {
       options: { wsrep_on: 'ON', wsrep_cluster_address: 'gcomm://a,b,c' },
       hasDatabase: common.hasData,
       hasProvider: true,
-      hasRsync: true,
+      hasOwnTables: common.hasData,
+      hasAllowlist: true,
+      socket: '/run/mysqld/mysqld.sock',
+      otherFolders: [],
+      memberCount: common.isRunning ? 1 : undefined,
+      nodeAddresses: Object.fromEntries(NAMES.map((name, i) => [name, [`192.0.2.${i + 1}`]])),
+      sourceAddresses: [],
       unreplicatedTables: [],
       state,
       dataBytes: 100,
