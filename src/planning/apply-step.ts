@@ -27,22 +27,17 @@ import { formatDate } from '../core/model/iso8601.ts';
 import { formatOutlook } from '../core/report/status/retries.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, walk, type XmlElement } from '../core/xml/element.ts';
-import { DEFAULT_LIFETIME_MS, isNodeVerb, isTicketVerb, type Step, type Verb } from './steps.ts';
-
-type Pair = readonly [name: string, value: string];
-
-const ATTRIBUTES: Readonly<Partial<Record<Verb, Pair>>> = {
-  start: ['target-role', 'Started'],
-  stop: ['target-role', 'Stopped'],
-  promote: ['target-role', 'Promoted'],
-  demote: ['target-role', 'Unpromoted'],
-  manage: ['is-managed', 'true'],
-  unmanage: ['is-managed', 'false'],
-  standby: ['standby', 'on'],
-  online: ['standby', 'off'],
-  maintenance: ['maintenance', 'true'],
-  ready: ['maintenance', 'false'],
-};
+import {
+  type AttributeVerb,
+  DEFAULT_LIFETIME_MS,
+  isAttributeVerb,
+  isNodeVerb,
+  isTicketVerb,
+  type Step,
+  VERB_ATTRIBUTES,
+  type Verb,
+} from './steps.ts';
+import { yieldMoveToWatches } from './watched-moves.ts';
 
 /** Gives the names of nodes the spelling of the CIB. */
 export const resolveStep = (cib: XmlElement, step: Step): Step => ({
@@ -72,8 +67,7 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
   if ((verb === 'promote' || verb === 'demote' || step.role !== undefined) && !isPromotable(object))
     return failWith(`${subject} is not a promotable clone`);
   if (verb === 'retry') return checkRetry(cib, subject);
-  const pair = ATTRIBUTES[verb];
-  if (pair !== undefined) return { cib: setAttribute(withNodes, object, pair) };
+  if (isAttributeVerb(verb)) return { cib: setAttribute(withNodes, object, verb) };
   if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
   if (verb === 'clear')
     return {
@@ -120,7 +114,8 @@ export function listMembers(objects: readonly CrmObject[], container: CrmObject)
 }
 
 /** Deletes the values of members, which would override that of their group or clone. */
-function setAttribute(cib: XmlElement, object: CrmObject, [name, value]: Pair): XmlElement {
+function setAttribute(cib: XmlElement, object: CrmObject, verb: AttributeVerb): XmlElement {
+  const { name, value } = VERB_ATTRIBUTES[verb];
   const set = object.kind === 'node' ? 'instance_attributes' : 'meta_attributes';
   const locate = ({ kind, id }: CrmObject) => ({ kind, object: id, set, name });
   return listMembers(listObjects(cib), object).reduce(
@@ -145,5 +140,6 @@ function addMove(cib: XmlElement, object: CrmObject, step: Step, now: Instant): 
   const others = listEntries(cib).filter(
     entry => entry.kind !== 'location' || !replacedIds.includes(entry.id),
   );
-  return { cib: replaceEntries(cib, [...others, ...constraints]) };
+  const changed = replaceEntries(cib, [...others, ...constraints]);
+  return { cib: verb === 'move' ? yieldMoveToWatches({ cib: changed, now }, object.id) : changed };
 }

@@ -21,8 +21,9 @@ import { undoDifferences } from './procedures/undo.ts';
 import { keepAccess } from './risks/access.ts';
 import { hideSecrets } from './secrets.ts';
 import { planRemoval } from './service-removal.ts';
+import { findServiceSteps } from './service-steps.ts';
 import { compareTexts, type Difference } from './statements.ts';
-import { isTicketVerb, type Step } from './steps.ts';
+import { isResourceVerb, isTicketVerb, type Step } from './steps.ts';
 
 /** The parts are applied in this order. */
 export interface Change {
@@ -46,6 +47,8 @@ export interface ChangeProblem {
 export interface ChangedCib {
   /** With problems, the unchanged CIB. */
   readonly cib: XmlElement;
+  /** The steps of the change, with one for each part of a service that they name. */
+  readonly steps: readonly Step[];
   readonly problems: readonly ChangeProblem[];
   /** What a text, an undo or a removal leaves unchanged. */
   readonly warnings: readonly ChangeProblem[];
@@ -92,21 +95,30 @@ export function applyChange(
   else if (undone !== undefined) draft.cib = undone.cib;
   const warnings = [...access.warnings, ...((undone && 'cib' in undone && undone.warnings) || [])];
 
-  for (const step of steps) {
-    const result: Failure | { readonly cib: XmlElement; readonly warnings?: readonly string[] } =
-      step.verb === 'remove'
-        ? planRemoval({ cib: draft.cib, now }, step.subject)
-        : applyStep(draft.cib, step, now);
-    if (isExpectedFailure(result)) problems.push({ object: step.subject, message: result.message });
-    else {
+  const resolved: Step[] = [];
+  for (const named of steps)
+    for (const step of isResourceVerb(named.verb)
+      ? findServiceSteps({ cib: draft.cib, now }, named)
+      : [named]) {
+      resolved.push(step);
+      const result: Failure | { readonly cib: XmlElement; readonly warnings?: readonly string[] } =
+        step.verb === 'remove'
+          ? planRemoval({ cib: draft.cib, now }, step.subject)
+          : applyStep(draft.cib, step, now);
+      if (isExpectedFailure(result)) {
+        // The further parts would only repeat the problem.
+        problems.push({ object: step.subject, message: result.message });
+        break;
+      }
+
       draft.cib = result.cib;
       warnings.push(...(result.warnings ?? []));
     }
-  }
 
   // The caches of the scheduler recognize an unchanged object by its identity.
   return {
     cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib),
+    steps: resolved,
     problems,
     warnings: warnings.map(message => ({ message })),
   };

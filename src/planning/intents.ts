@@ -54,6 +54,9 @@ export function readMove(object: CrmObject | undefined): MoveConstraint | undefi
     role: /^(?:Promoted|Master)$/.test(find('role') ?? '') ? 'Promoted' : 'Started',
     score: classifyId(id) === 'ban' ? '-INFINITY' : 'INFINITY',
     end: find('end'),
+    watched: [...walk(element)]
+      .filter(part => attribute(part, 'operation') === 'ne' && attribute(part, 'value') === '0')
+      .flatMap(part => attribute(part, 'attribute') ?? []),
   };
   const hasUsualRole = /^(?:Started|Promoted|Master)$/.test(find('role') ?? 'Started');
   const isSame =

@@ -18,6 +18,7 @@ import { type CrmObject, getObjectKey, isResource, listObjects } from '../core/c
 import { listReferences } from '../core/crm-language/references.ts';
 import { listLeaves } from '../core/health/copies.ts';
 import { getPrimitiveId, listTies } from '../core/health/ties.ts';
+import { isMoveId } from '../core/model/command-ids.ts';
 import { mayBeUnit } from '../core/model/known-agents.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
@@ -208,7 +209,8 @@ function listReaders(
   return listObjects(after).flatMap(({ id, element }) => {
     const used =
       listNamedIds(after, element).find(named => deletedIds.has(named)) ??
-      listReadAttributes(after, element).find(name => dead.includes(name));
+      // The condition of a move holds without its attribute.
+      listReadAttributes(after, element).find(name => dead.includes(name) && !isMoveId(id));
     return used === undefined ? [] : `${id} refers to ${used}. First change or delete ${id}`;
   });
 }

@@ -36,6 +36,25 @@ export interface Step {
 
 export const DEFAULT_LIFETIME_MS = 3_600_000;
 
+/** The attribute of a resource or a node that each of these verbs sets. */
+export const VERB_ATTRIBUTES = {
+  start: { name: 'target-role', value: 'Started' },
+  stop: { name: 'target-role', value: 'Stopped' },
+  promote: { name: 'target-role', value: 'Promoted' },
+  demote: { name: 'target-role', value: 'Unpromoted' },
+  manage: { name: 'is-managed', value: 'true' },
+  unmanage: { name: 'is-managed', value: 'false' },
+  standby: { name: 'standby', value: 'on' },
+  online: { name: 'standby', value: 'off' },
+  maintenance: { name: 'maintenance', value: 'true' },
+  ready: { name: 'maintenance', value: 'false' },
+} as const;
+export type AttributeVerb = keyof typeof VERB_ATTRIBUTES;
+
+export const isAttributeVerb = (verb: Verb): verb is AttributeVerb => Object.hasOwn(VERB_ATTRIBUTES, verb);
+
+export const isResourceVerb = (verb: Verb): boolean => RESOURCE_VERBS.some(other => other === verb);
+
 export const isNodeVerb = (verb: Verb): boolean => NODE_VERBS.some(other => other === verb);
 
 export const isTicketVerb = (verb: Verb): verb is (typeof TICKET_VERBS)[number] =>

@@ -63,8 +63,7 @@ export class LocalBackend implements Backend {
   }
 
   async #commit(change: Change, { plan: onlyPlan, token }: Partial<Record<string, string>>) {
-    const { steps = [] } = change;
-    const { write, ...judged } = await this.query('prepare', {
+    const { write, steps, ...judged } = await this.query('prepare', {
       ...change,
       deletesAtOnce: true,
       durations: this.model.journal.durations,

@@ -68,9 +68,9 @@ export async function admitChange(
   caller: Caller,
   change: Change & PlanOptions,
   options: CommitOptions = { plan: '' },
-): Promise<Admission> {
+): Promise<Admission & { readonly steps: readonly Step[] }> {
   const { durations } = caller.history.journal;
-  const { agents, ...proposal } = await caller.queryPlanner(readPlanningCib(caller), 'prepare', {
+  const { agents, steps, ...proposal } = await caller.queryPlanner(readPlanningCib(caller), 'prepare', {
     ...change,
     durations,
   });
@@ -79,7 +79,7 @@ export async function admitChange(
   const { request } = createWebClient(caller);
   const inspect = () => listHostFindings(caller, agents);
   const queryPrimary = createPrimaryQuery(caller, { isPreview: options.plan !== undefined });
-  return admit({ request, inspect, queryPrimary }, proposal, readConsent(options));
+  return { ...(await admit({ request, inspect, queryPrimary }, proposal, readConsent(options))), steps };
 }
 
 export function requireValidPlan({ problems }: Plan): void {
@@ -97,11 +97,10 @@ export async function listHostFindings(caller: Caller, agents: AgentChanges): Pr
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {
-  const { steps = [] } = change;
   // A user who can only read must not fill the history with refused requests.
   requireAnyWriteAccess(caller);
   const admission = await admitChange(caller, change, options);
-  const { plan, write } = admission;
+  const { plan, write, steps } = admission;
   refuseHiddenValues(caller, write);
   if (options.plan !== undefined) {
     checkWrite(caller, write);
@@ -111,7 +110,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   if (!admission.isAdmitted) throw createRefusal(admission);
 
   // The record precedes the requests: fencing can end this server.
-  await recordCommit(caller, { plan, steps, reason: options.reason });
+  await recordCommit(caller, { plan, steps: change.steps ?? [], reason: options.reason });
   const warnings: (string | undefined)[] = [];
   try {
     warnings.push(await awaitNotification(caller, await writeChange(createWebClient(caller), admission)));

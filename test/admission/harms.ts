@@ -151,6 +151,16 @@ const OF_CONFIGURATION = {
     added: definePair('cache', 'ocf:pacemaker:Redis').split('\n')[0],
     sentence: /"crm script run redis id=cache" changes the agent safely/,
   },
+  'unwrapped-server': {
+    present: `${definePair('shop', 'ocf:pacemaker:PostgreSQL')} target-role=Stopped`,
+    deleted: ['shop'],
+    added: definePair('shop', 'ocf:pacemaker:PostgreSQL').split('\n')[0],
+    sentence: /shop-server would stay outside its clone.*"crm service remove shop"/,
+    lines: {
+      'configure delete': 'configure delete shop',
+      'POST /resources/{id}/delete': 'POST resources/shop/delete',
+    },
+  },
   'last-fencing': {
     present: define('web'),
     deleted: ['power'],

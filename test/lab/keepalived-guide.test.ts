@@ -34,7 +34,7 @@ const findHolder = (servers: Hosts) => new Cluster(servers).findNodeOf('proxy-ip
 /** `copy` gives node2 the configuration of node1, and reloads both. */
 async function answerWithErrors(servers: Hosts, copy: () => Promise<string>): Promise<void> {
   const processes = await readProcesses(servers);
-  await servers.execute('node1', 'crm resource switchover proxy-ip node2');
+  await servers.execute('node1', 'crm resource switchover proxy node2');
 
   await servers.execute(
     'node2',

@@ -42,6 +42,16 @@ export const listServiceParts = (cib: XmlElement): readonly ServiceParts[] => in
 export const findServiceParts = (cib: XmlElement, id: string): ServiceParts | undefined =>
   indexServices(cib).byTop.get(findTopId(cib, id));
 
+/** The addresses and companions that belong to this service alone. Empty unless the id is that of its main resource. */
+export function listOwnParts(cib: XmlElement, id: string): readonly string[] {
+  const service = findServiceParts(cib, id);
+  if (service?.id !== id) return [];
+  return [
+    ...service.addresses.filter(address => findServiceParts(cib, address) === service),
+    ...service.companions,
+  ];
+}
+
 /** Also true for a member or an instance of a companion, whether or not any service uses it. */
 export const isCompanion = (cib: XmlElement, id: string): boolean =>
   indexServices(cib).companions.has(findTopId(cib, id));

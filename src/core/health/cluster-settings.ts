@@ -6,7 +6,7 @@ import { isStorageAgent } from '../model/known-agents.ts';
 import { parseRole } from '../model/role.ts';
 import { getActiveNodes, hasPart } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
+import { attribute, childrenNamed, walk, type XmlElement } from '../xml/element.ts';
 import { offerStep, offerUpdate } from './corrections.ts';
 import type { Finding } from './problems.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
@@ -39,9 +39,14 @@ const isStorageOrPrimary = ({ agent, flags, bundle }: ResourceStatus): boolean =
 
 function describeMove({ resourceById }: ClusterStatus, location: XmlElement, verb: 'ban' | 'prefer'): string {
   const id = attribute(location, 'rsc') ?? '';
-  const node = attribute(location, 'node');
-  // Its rule has a lifetime, which may be over.
-  if (node === undefined) return `${id} has a constraint from an earlier ${verb === 'ban' ? 'ban' : 'move'}`;
+  const parts = [...walk(location)];
+  const place = parts.find(
+    part => attribute(part, 'attribute') === '#uname' && attribute(part, 'operation') === 'eq',
+  );
+  const node = place === undefined ? attribute(location, 'node') : attribute(place, 'value');
+  // A lifetime may be over.
+  if (node === undefined || parts.some(({ name }) => name === 'date_expression'))
+    return `${id} has a constraint from an earlier ${verb === 'ban' ? 'ban' : 'move'}`;
   if (parseRole(attribute(location, 'role') ?? '') === 'Promoted')
     return `The primary of ${id} ${verb === 'ban' ? 'is banned from' : 'prefers'} ${node}`;
   if (verb === 'ban') return `${id} is banned from ${node}`;

@@ -1,6 +1,8 @@
 /** The state that the configuration requires of a resource, and the parts that are missing from it. */
 
+import { memoize } from '../base/memoize.ts';
 import { readServiceNotes } from '../cib/service-notes.ts';
+import { listOwnParts } from '../cib/service-parts.ts';
 import {
   getActiveNodes,
   getDisplayId,
@@ -13,7 +15,9 @@ import {
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { endsWithFailure } from '../status/history/doubts.ts';
+import { listLeaves } from './copies.ts';
 import { findAwaitedTicket } from './tickets.ts';
+import { listPrimitiveIds, listTies, type Part, toPrimary, traceDependents } from './ties.ts';
 
 /**
  * An inactive resource that is only in a history. A clone has such an instance beyond `clone-max` for each further node
@@ -27,6 +31,43 @@ export function isStoppedOnPurpose(resource: ResourceStatus): boolean {
   for (let part: ResourceStatus | undefined = resource; part !== undefined; part = part.parent)
     if (getTargetRole(part) === 'Stopped') return true;
   return resource.kind === 'primitive' ? isLeftover(resource) : getParts(resource).every(isStoppedOnPurpose);
+}
+
+/** Like `isStoppedOnPurpose`, but also for an own address or gate that cannot run while its service is stopped or demoted. */
+export function isMeantToBeStopped(status: ClusterStatus, resource: ResourceStatus): boolean {
+  if (isStoppedOnPurpose(resource)) return true;
+  const followers = findStoppedFollowers(status);
+  return (
+    followers.size > 0 &&
+    listLeaves(resource).every(leaf => followers.has(getDisplayId(leaf)) || isStoppedOnPurpose(leaf))
+  );
+}
+
+const findStoppedFollowers = memoize((status: ClusterStatus): ReadonlySet<string> => {
+  const ids = status.resources.flatMap(main => {
+    const given = listGivenUp(main);
+    const parts = given.length === 0 ? [] : listOwnParts(status.cib, main.id);
+    if (parts.length === 0) return [];
+
+    // An address can also lead its service, and then continues without it.
+    const dependents = traceDependents(listTies(status).filter(({ kind }) => kind !== 'ticket'))(given);
+    return parts.flatMap(id => listPrimitiveIds(status, id)).filter(id => dependents.has(id));
+  });
+  return new Set(ids);
+});
+
+/** The primitives of a stopped resource, or the primaries of a demoted one. An unmanaged copy outlasts the request. */
+function listGivenUp(main: ResourceStatus): readonly Part[] {
+  const isStopped = isStoppedOnPurpose(main);
+  if (!isStopped && !hasPart(main, isDisabled)) return [];
+
+  const leaves = listLeaves(main).filter(leaf => !isLeftover(leaf));
+  const unmanaged = leaves.filter(leaf => !leaf.flags.managed && isActive(leaf, 'any'));
+  if (isStopped) return unmanaged.length > 0 ? [] : leaves.map(getDisplayId);
+
+  const isDemoted = isDisabled(main) || leaves.every(isDisabled);
+  const keepsPrimary = unmanaged.some(({ role }) => role === 'Promoted');
+  return isDemoted && !keepsPrimary ? leaves.map(getDisplayId).map(toPrimary) : [];
 }
 
 /** No probe finds a fence device, so after a refresh it is stopped until the cluster may start it. The fencer uses it anyway. */
@@ -63,7 +104,8 @@ export function listMissingMembers(
   if (resource.kind !== 'group' || resource.flags.removed || !isActive(resource, 'any')) return [];
   return resource.children
     .filter(
-      member => !isActive(member, 'any') && !isStoppedOnPurpose(member) && !findAwaitedTicket(status, member),
+      member =>
+        !isActive(member, 'any') && !isMeantToBeStopped(status, member) && !findAwaitedTicket(status, member),
     )
     .map(member => ({ member, nodes: getActiveNodes(resource) }));
 }

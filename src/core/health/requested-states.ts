@@ -1,5 +1,6 @@
 /** The states that a person has requested for a while, and can forget. They are no faults, so they only get a reminder. */
 
+import { findServiceParts } from '../cib/service-parts.ts';
 import type { RequestedState } from '../events/reminders.ts';
 import { isTrue } from '../model/boolean.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -45,10 +46,16 @@ function listStatesOfNode(node: NodeStatus): readonly RequestedState[] {
 const isMaintained = (resource: ResourceStatus | undefined): boolean =>
   isTrue(resource?.meta.get('maintenance'));
 
-/** The members of a group or a clone inherit the attribute, and are left out. */
+function isMaintainedWithService(status: ClusterStatus, id: string): boolean {
+  const main = findServiceParts(status.cib, id)?.id ?? id;
+  return main !== id && isMaintained(status.resourceById.get(main));
+}
+
+/** The members of a group or a clone inherit the attribute, and the other parts of a service get it with that. Both are left out. */
 const listMaintainedResources = (status: ClusterStatus): readonly RequestedState[] =>
   [...indexResources(status)]
     .filter(([, resource]) => isMaintained(resource) && !isMaintained(resource.parent))
+    .filter(([id]) => !isMaintainedWithService(status, id))
     .map(([id]) => ({
       id: `maintenance ${id}`,
       text: `${id} is still in maintenance`,

@@ -22,7 +22,7 @@ import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts
 import { findOnFail } from '../status/history/apply-record.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { offerStep, offerUpdate } from './corrections.ts';
-import { isStoppedOnPurpose } from './expectations.ts';
+import { isMeantToBeStopped } from './expectations.ts';
 import type { Finding } from './problems.ts';
 
 export function findRetries(status: ClusterStatus): readonly Finding[] {
@@ -82,7 +82,8 @@ export function recommendHealing(status: ClusterStatus): readonly Finding[] {
     const { resource: id, node, record } = failure;
     const resource = status.resourceById.get(id);
     if (resource === undefined || resource.meta.has('self-heal') || resource.failureTimeout > 0) return [];
-    if (resource.activeOn.length > 0 || !resource.flags.managed || isStoppedOnPurpose(resource)) return [];
+    if (resource.activeOn.length > 0 || !resource.flags.managed || isMeantToBeStopped(status, resource))
+      return [];
     return !isFailedProbe(record) &&
       isBarring(status, failure) &&
       findOnFail(status, resource, node, record) === 'restart'

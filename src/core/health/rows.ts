@@ -15,7 +15,7 @@ import {
   isIdleDevice,
   isInSpareReplica,
   isLeftover,
-  isStoppedOnPurpose,
+  isMeantToBeStopped,
   lacksPrimary,
   listMissingMembers,
 } from './expectations.ts';
@@ -170,7 +170,7 @@ function judgeRow(input: RowInput, cellsByNode: ResourceRow['cells']): Judgement
 }
 
 function judgeInactiveRow({ instances, status, isMinority }: RowInput): Judgement {
-  if (status.options.stopAll || instances.every(isStoppedOnPurpose))
+  if (status.options.stopAll || instances.every(instance => isMeantToBeStopped(status, instance)))
     return { state: 'off', remark: 'stopped' };
   if (isMinority) return UNKNOWN_FROM_HERE;
   if (instances.every(instance => isIdleDevice(status, instance)))

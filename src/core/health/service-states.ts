@@ -1,5 +1,6 @@
 /**
- * The one state of each service, for all tools, the page, the metrics and the procedures. A *service* is a top-level resource.
+ * The one state of each top-level resource, for all tools, the page, the metrics and the procedures. The main resource and each
+ * separate address of a service have their own: `whole-service.ts` lists them.
  * `cib/service-notes.ts` has the facts that the operation history lacks. Invariants:
  *
  * 1. A service runs only by results: a start or a promotion that is planned or pending counts for nothing.
@@ -30,7 +31,7 @@ import {
   listCopies,
   listLeaves,
 } from './copies.ts';
-import { isIdleDevice, isStoppedOnPurpose, needsPrimary } from './expectations.ts';
+import { isIdleDevice, isMeantToBeStopped, needsPrimary } from './expectations.ts';
 import { hasCurrentNotes, indexUnstable, isCopyAt } from './probations.ts';
 import { findAwaitedTicket } from './tickets.ts';
 import { toPrimary } from './ties.ts';
@@ -73,7 +74,7 @@ export const listSupplies = memoize((status: ClusterStatus): readonly Supply[] =
       const needed = listServingLeaves(top).filter(
         leaf =>
           !status.options.stopAll &&
-          !isStoppedOnPurpose(leaf) &&
+          !isMeantToBeStopped(status, leaf) &&
           !findAwaitedTicket(status, leaf) &&
           !isIdleDevice(status, leaf),
       );

@@ -14,6 +14,7 @@ import { findRollFailures } from './roll-failures.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalledMessages, listAllNodes } from './stalled-messages.ts';
 import { findStalls } from './stalls.ts';
+import { findStoppedParts } from './stopped-parts.ts';
 import { findUnhealthyNodes } from './unhealthy-nodes.ts';
 import { listIdleSubjects, listUnmonitoredSubjects } from './unknown-subjects.ts';
 import { findUnverifiedWrites } from './unverified-writes.ts';
@@ -278,6 +279,16 @@ export const WEAKNESS_KINDS = {
     page: 'operating/monitoring.md#alerts',
     warns: 'yes',
     alerts: { no: 'circular' },
+  },
+  'stopped-part': {
+    finders: [findStoppedParts],
+    isLiveOnly: true,
+    isSideEffect: true,
+    severities: ['attention'],
+    meaning: 'An address, a gate or a watch has `target-role=Stopped`, although its service runs.',
+    page: 'concepts/resources.md#a-service-and-its-parts',
+    warns: 'yes',
+    alerts: { no: 'requested' },
   },
   'gate-not-open': {
     finders: [findClosedGates],

@@ -43,6 +43,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
   return {
     usage,
     summary: `show, set or delete a ${term} of a ${target}`,
+    effect: 'none',
     hasPlan: true,
     disturbsProcedures: false,
     run: async (session, { words }) => {

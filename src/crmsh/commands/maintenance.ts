@@ -9,12 +9,13 @@ import { changeMetaAttribute } from './resource.ts';
 const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
   usage: '[RSC]',
   summary,
+  effect: value === 'true' ? 'hands-off' : 'up',
   hasPlan: true,
   disturbsProcedures: value === 'true',
   run: (session, { words: [, id] }) =>
     id === undefined
       ? runChange(session, 'crm_attribute', ['--name', 'maintenance-mode', '--update', value])
-      : changeMetaAttribute(session, [id], { name: 'maintenance', value }),
+      : changeMetaAttribute(session, [id], value === 'true' ? 'maintenance' : 'ready'),
   complete: listResources,
 });
 
@@ -31,6 +32,7 @@ export const MAINTENANCE_LEVEL: Level = {
     action: {
       usage: ACTION_USAGE,
       summary: 'run an action of a resource in maintenance on this node, without the cluster',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: false,
       help: `ACTION is one of ${ACTIONS.join(', ')}. Before the end of the maintenance, bring the resource back to the state that the cluster expects.`,

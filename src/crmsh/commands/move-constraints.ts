@@ -32,13 +32,16 @@ async function findObstacle(cib: XmlElement, place: Place): Promise<string | und
   return explainIdleMove({ cib, now: systemTime(), timeZone: localTimeZone }, place);
 }
 
-/** Prints the effect and the end of each such constraint of a resource. */
-export async function reportMoveConstraints(session: Session, resource: string): Promise<void> {
+/** Prints the effect and the end of each such constraint of a resource. `name` is the one that the user has typed. */
+export async function reportMoveConstraints(
+  session: Session,
+  { resource, name }: Readonly<Record<'resource' | 'name', string>>,
+): Promise<void> {
   const cib = await session.queryCib();
   if (cib === undefined) return;
   for (const { id, element } of listObjects(cib)) {
     if (!isMoveId(id) || attribute(element, 'rsc') !== resource) continue;
-    const findValue = (name: string) => [...walk(element)].flatMap(part => attribute(part, name) ?? [])[0];
+    const findValue = (key: string) => [...walk(element)].flatMap(part => attribute(part, key) ?? [])[0];
     const node = findValue('node') ?? findValue('value') ?? '';
     const avoider = classifyId(id) === 'ban' ? undefined : findAvoider(cib, { resource, node });
     if (avoider !== undefined) {
@@ -50,14 +53,16 @@ export async function reportMoveConstraints(session: Session, resource: string):
     const obstacle = classifyId(id) === 'ban' ? undefined : await findObstacle(cib, { resource, node });
     if (obstacle !== undefined) {
       session.warn(
-        `${resource} ${obstacle}. The constraint ${id} takes effect when that ends; "crm resource clear ${resource}" deletes it`,
+        `${resource} ${obstacle}. The constraint ${id} takes effect when that ends; "crm resource clear ${name}" deletes it`,
       );
       continue;
     }
     const effect =
       classifyId(id) === 'ban' ? `away from ${node}, even if no other node is left,` : `on ${node}`;
-    const end = findValue('end') ?? `you type "crm resource clear ${resource}"`;
+    const end = findValue('end') ?? `you type "crm resource clear ${name}"`;
     const subject = attribute(element, 'role') === 'Promoted' ? `the promoted role of ${resource}` : resource;
-    session.info(`the constraint ${id} keeps ${subject} ${effect} until ${end}`);
+    const isWatched = [...walk(element)].some(part => attribute(part, 'operation') === 'ne');
+    const condition = isWatched ? ', unless a watch fails there' : '';
+    session.info(`the constraint ${id} keeps ${subject} ${effect} until ${end}${condition}`);
   }
 }

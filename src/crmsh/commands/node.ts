@@ -101,6 +101,7 @@ export const NODE_LEVEL: Level = {
     show: {
       usage: '[NODE]',
       summary: 'show nodes and their attributes',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       aliases: ['list', 'status'],
@@ -110,6 +111,7 @@ export const NODE_LEVEL: Level = {
     standby: {
       usage: `${SELECTION_USAGE} [on | off] [reboot | forever]`,
       summary: 'put nodes into standby: all resources are moved to other nodes or stopped',
+      effect: 'vacated',
       hasPlan: true,
       disturbsProcedures: true,
       help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster. "off" is the same as "node online".`,
@@ -134,6 +136,7 @@ export const NODE_LEVEL: Level = {
     online: {
       usage: SELECTION_USAGE,
       summary: 'end the standby of nodes',
+      effect: 'up',
       hasPlan: true,
       disturbsProcedures: true,
       run: (session, { words }) => changeNodes(session, words.slice(1), nodes => endStandby(session, nodes)),
@@ -142,6 +145,7 @@ export const NODE_LEVEL: Level = {
     maintenance: {
       usage: `${SELECTION_USAGE} [on | off]`,
       summary: 'put nodes into maintenance: their resources are not started, stopped or monitored',
+      effect: 'same',
       hasPlan: true,
       disturbsProcedures: true,
       help: '"off" is the same as "node ready".',
@@ -154,6 +158,7 @@ export const NODE_LEVEL: Level = {
     ready: {
       usage: SELECTION_USAGE,
       summary: 'end the maintenance of nodes',
+      effect: 'up',
       hasPlan: true,
       disturbsProcedures: true,
       run: (session, { words }) => setMaintenance(session, words.slice(1), { isOn: false }),
@@ -162,6 +167,7 @@ export const NODE_LEVEL: Level = {
     fence: {
       usage: 'NODE',
       summary: 'fence a node: its fence device reboots it',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words }) => {
@@ -184,6 +190,7 @@ export const NODE_LEVEL: Level = {
     clearstate: {
       usage: 'NODE',
       summary: 'confirm that a node is down, if it cannot be fenced',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: false,
       help: 'The cluster then starts the resources of the node elsewhere. If the node is still running, data can be lost.',
@@ -202,6 +209,7 @@ export const NODE_LEVEL: Level = {
     delete: {
       usage: 'NODE',
       summary: 'remove a node from the cluster',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words }) => {
@@ -217,6 +225,7 @@ export const NODE_LEVEL: Level = {
       usage: 'HOST [-n NAME] [-g RESOURCE] [--standby] [-y]',
       checksOperands: true,
       summary: 'add a host as a remote or guest node, which runs services without being a member',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: false,
       help: `Gives the host and all nodes a common key, starts pacemaker_remote on the host, and connects to it.
@@ -234,6 +243,7 @@ export const NODE_LEVEL: Level = {
       usage: '[-y] NODE',
       checksOperands: true,
       summary: 'move all services away from a remote or guest node, remove it, and delete its key',
+      effect: 'on-hosts',
       hasPlan: false,
       disturbsProcedures: true,
       run: async (session, { words }) =>
@@ -255,6 +265,7 @@ export const NODE_LEVEL: Level = {
     'status-attr': {
       usage: STATUS_ATTRIBUTE_USAGE,
       summary: 'show, set or delete a transient attribute of a node',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       help: 'A transient attribute is deleted when the node leaves the cluster.',
@@ -275,6 +286,7 @@ export const NODE_LEVEL: Level = {
     server: {
       usage: '[NODE …]',
       summary: 'show the network address of remote nodes and the name of other nodes',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       run: (session, { words }) => printAddresses(session, words.slice(1)),

@@ -1,5 +1,7 @@
+import { assert } from '../../core/base/assert.ts';
 import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import { listOwnParts } from '../../core/cib/service-parts.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
   type ChangeResult,
@@ -12,10 +14,18 @@ import {
 import { isTrue } from '../../core/model/boolean.ts';
 import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import {
+  type AttributeVerb,
+  isAttributeVerb,
+  type Step,
+  VERB_ATTRIBUTES,
+  type Verb,
+} from '../../planning/steps.ts';
+import { hostTime } from '../../system/clock.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
-import { runChange, runTool, waitIfRequested } from '../cib/tool.ts';
-import type { Command, Level } from '../session/command.ts';
+import { runTool, waitIfRequested } from '../cib/tool.ts';
+import type { Command, Effect, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';
 import { FAIL_COUNT_USAGE, runFailCount } from './fail-count.ts';
@@ -24,38 +34,50 @@ import { requestRetry } from './retry.ts';
 import { SECRET_COMMAND } from './secret.ts';
 import { TRACE_COMMANDS } from './trace.ts';
 
-interface MetaAttribute {
-  readonly name: string;
-  readonly value: string;
-  /** The attribute is valid only for promotable clones. */
-  readonly promotable?: true;
-}
-
 /** Creates a command that sets a meta attribute of resources. */
-const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Command => ({
+const createMetaCommand = (verb: AttributeVerb, effect: Effect, summary: string): Command => ({
   usage: 'RSC …',
   summary,
+  effect,
   hasPlan: true,
-  disturbsProcedures: metaAttribute.value !== 'Started',
+  disturbsProcedures: verb !== 'start',
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
-    return changeMetaAttribute(session, ids, metaAttribute);
+    return changeMetaAttribute(session, ids, verb);
   },
   complete: listResources,
 });
 
-/** Sets a meta attribute, unless that would have no effect. */
+async function resolveNames(cib: XmlElement, ids: readonly string[], verb: Verb): Promise<readonly Step[]> {
+  const { findServiceSteps } = await import('../../planning/service-steps.ts');
+  return ids.flatMap(subject => findServiceSteps({ cib, ...hostTime() }, { verb, subject }));
+}
+
+/** Sets the meta attribute of a verb, unless that would have no effect. */
 export const changeMetaAttribute = (
   session: Session,
-  ids: readonly string[],
-  metaAttribute: MetaAttribute,
+  names: readonly string[],
+  namedVerb: AttributeVerb,
 ): Promise<boolean> =>
-  changeConfiguration(session, async cib => {
-    const result = await chooseMetaChange(session, cib, ids, metaAttribute);
-    if (isExpectedFailure(result)) return result;
+  changeConfiguration(session, async present => {
     const { checkMetaEffect } = await import('./meta-effect.ts');
-    return checkMetaEffect(session, result.cib, { ids, ...metaAttribute });
+    let cib = present;
+    // A promotion starts the stopped parts.
+    for (const [verb, steps] of Map.groupBy(
+      await resolveNames(present, names, namedVerb),
+      step => step.verb,
+    )) {
+      assert(isAttributeVerb(verb), 'a part has a verb without an attribute');
+      const ids = steps.map(({ subject }) => subject);
+      const chosen = await chooseMetaChange(session, cib, ids, verb);
+      if (isExpectedFailure(chosen)) return chosen;
+
+      const result = checkMetaEffect(session, chosen.cib, { ids, ...VERB_ATTRIBUTES[verb] });
+      if (isExpectedFailure(result)) return result;
+      cib = result.cib;
+    }
+    return { cib };
   });
 
 /** The option `manage-children` decides about other values of members. */
@@ -63,15 +85,15 @@ async function chooseMetaChange(
   session: Session,
   cib: XmlElement,
   ids: readonly string[],
-  metaAttribute: MetaAttribute,
+  verb: AttributeVerb,
 ): Promise<ChangeResult> {
   const { manageChildren } = session.options;
-  const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
+  const withMembers = setMetaAttribute(cib, ids, verb, { changesMembers: true });
   if (manageChildren === 'always' || isExpectedFailure(withMembers)) return withMembers;
-  const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
+  const alone = setMetaAttribute(cib, ids, verb, { changesMembers: false });
   if (manageChildren === 'never' || isExpectedFailure(alone) || isEqualTree(alone.cib, withMembers.cib))
     return alone;
-  return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
+  return (await session.confirm(`Members have another ${VERB_ATTRIBUTES[verb].name}. Delete it`))
     ? withMembers
     : alone;
 }
@@ -83,13 +105,18 @@ async function endMaintenance(session: Session, ids: readonly string[]): Promise
   const objects = listObjects(cib);
   const resources = objects.filter(({ kind }) => isResource(kind));
   const listWithMembers = (resource: CrmObject) => [resource, ...listNestedMembers(resource, objects)];
+  const parts = (await resolveNames(cib, ids, 'ready')).map(({ subject }) => subject);
   const targets = resources
-    .filter(({ id }) => ids.includes(id))
+    .filter(({ id }) => parts.includes(id))
     .flatMap(resource => listWithMembers(findClone(resource, objects) ?? resource));
   const endedIds: string[] = [];
-  for (const resource of resources.filter(({ element }) =>
+  const maintained = resources.filter(({ element }) =>
     isTrue(getAttributeValue(element, 'meta_attributes', 'maintenance')),
-  )) {
+  );
+
+  // The answer for a service also holds for its own parts.
+  const followers = maintained.flatMap(({ id }) => (ids.includes(id) ? listOwnParts(cib, id) : []));
+  for (const resource of maintained.filter(({ id }) => !followers.includes(id))) {
     const { id } = resource;
     if (targets.includes(resource) && (await session.confirm(`${id} is in maintenance. End it`)))
       endedIds.push(id);
@@ -104,18 +131,18 @@ async function endMaintenance(session: Session, ids: readonly string[]): Promise
     session.warn(
       'the cluster is in maintenance mode, so all resources stay unmanaged; "maintenance off" ends that',
     );
-  return (
-    endedIds.length === 0 || changeMetaAttribute(session, endedIds, { name: 'maintenance', value: 'false' })
-  );
+  return endedIds.length === 0 || changeMetaAttribute(session, endedIds, 'ready');
 }
 
 /** Sets the attribute of the resources or, for members of clones, of their clones. */
 function setMetaAttribute(
   cib: XmlElement,
   ids: readonly string[],
-  { name, value, promotable }: MetaAttribute,
+  verb: AttributeVerb,
   { changesMembers }: { readonly changesMembers: boolean },
 ): ChangeResult {
+  const { name, value } = VERB_ATTRIBUTES[verb];
+  const needsPrimary = verb === 'promote' || verb === 'demote';
   const set = 'meta_attributes';
   let changedCib = cib;
   for (const id of ids) {
@@ -123,7 +150,7 @@ function setMetaAttribute(
     const resource = objects.find(object => object.id === id && isResource(object.kind));
     if (resource === undefined) return failWith(`resource ${id} does not exist`);
     const target = findClone(resource, objects) ?? resource;
-    if (promotable && !isPromotable(target)) return failWith(`${id} is not a promotable clone`);
+    if (needsPrimary && !isPromotable(target)) return failWith(`${id} is not a promotable clone`);
     changedCib = setAttributeValue(changedCib, { kind: target.kind, object: target.id, set, name }, value);
     for (const member of changesMembers ? listNestedMembers(target, objects) : []) {
       const memberValue = getAttributeValue(member.element, set, name);
@@ -153,25 +180,34 @@ function listNestedMembers(container: CrmObject, objects: readonly CrmObject[]):
 }
 
 interface ToolCommand extends Omit<Command, 'run' | 'complete'> {
-  /** Returns the arguments of `crm_resource`, or nothing if the operands are invalid. */
-  readonly createArgs: (operands: readonly string[]) => readonly string[] | undefined;
-  /** Prints more information after `crm_resource` has succeeded. */
-  readonly report?: (session: Session, resource: string) => Promise<void>;
+  readonly verb: 'move' | 'ban' | 'clear' | 'cleanup' | 'refresh';
 }
 
 /** Creates a command that runs `crm_resource`. The operand `force` becomes the option `--force`. */
-const createToolCommand = ({ createArgs, report, ...description }: ToolCommand): Command => ({
+const createToolCommand = ({ verb, ...description }: ToolCommand): Command => ({
   ...description,
-  run: async (session, { words }) => {
-    const [command, ...operands] = words;
+  run: async (session, { words: [command, ...words] }) => {
     const isForce = (word: string) => word === 'force' || word === '--force';
-    const args = createArgs(operands.filter(word => !isForce(word)));
-    if (args === undefined) return session.error(`usage: ${command} ${description.usage}`);
-    const isForced = session.options.force || operands.some(isForce);
-    const run = description.hasPlan ? runChange : runTool;
-    const ok = await run(session, 'crm_resource', isForced ? [...args, '--force'] : args);
-    if (ok) await report?.(session, operands.find(word => !isForce(word)) ?? '');
-    return ok && waitIfRequested(session);
+    const isMove = verb === 'move' || verb === 'ban';
+    const [subject, ...others] = words.filter(word => !isForce(word));
+    const operands = isMove ? readMoveOperands(others) : readNodeOperand(others);
+    const needsResource = isMove || verb === 'clear';
+    if (operands === undefined || (needsResource && subject === undefined))
+      return session.error(`usage: ${command} ${description.usage}`);
+
+    const { node, options } = operands;
+    const force = session.options.force || words.some(isForce) ? ['--force'] : [];
+    const createArgs = (id?: string) => [`--${verb}`, ...createSelectionArgs(id, node), ...options, ...force];
+    if (subject === undefined)
+      return (await runTool(session, 'crm_resource', createArgs())) && waitIfRequested(session);
+
+    const { runForService } = await import('./service-tool.ts');
+    const parts = await runForService(session, { step: { verb, subject, node }, createArgs });
+    if (parts === undefined) return false;
+
+    for (const resource of isMove ? parts : [])
+      await reportMoveConstraints(session, { resource, name: subject });
+    return waitIfRequested(session);
   },
   complete: completeResourceThenNode,
 });
@@ -184,27 +220,26 @@ async function completeResourceThenNode(
   return words.length === 2 ? listNodes(session) : [];
 }
 
-/** Converts the operands `RSC [NODE] [LIFETIME]` to arguments of `crm_resource`. */
-function createLocationArgs(
-  action: '--move' | '--ban',
-  [resource, ...operands]: readonly string[],
-): readonly string[] | undefined {
-  if (resource === undefined || operands.length > 2) return undefined;
+/** The operands after the resource. */
+interface ToolOperands {
+  readonly node: string | undefined;
+  /** Further arguments of `crm_resource`. */
+  readonly options: readonly string[];
+}
+
+/** Reads `[NODE] [LIFETIME]`. Returns nothing if there are further words. */
+function readMoveOperands(operands: readonly string[]): ToolOperands | undefined {
   const lifetime = operands.find(word => parseLifetime(word) !== undefined);
   const [node, ...extraWords] = operands.filter((_, index) => index !== operands.indexOf(lifetime ?? ''));
   if (extraWords.length > 0) return undefined;
-  const args = [action, '--quiet', ...createSelectionArgs(resource, node)];
-  return lifetime === undefined ? args : [...args, `--lifetime=${parseLifetime(lifetime)}`];
+  return {
+    node,
+    options: ['--quiet', ...(lifetime === undefined ? [] : [`--lifetime=${parseLifetime(lifetime)}`])],
+  };
 }
 
-/** Converts the operands `[RSC] [NODE]` to arguments of `crm_resource`. */
-function createActionArgs(
-  action: '--clear' | '--cleanup' | '--refresh',
-  [resource, node, ...extraWords]: readonly string[],
-): readonly string[] | undefined {
-  if (extraWords.length > 0 || (action === '--clear' && resource === undefined)) return undefined;
-  return [action, ...createSelectionArgs(resource, node)];
-}
+const readNodeOperand = ([node, ...extraWords]: readonly string[]): ToolOperands | undefined =>
+  extraWords.length > 0 ? undefined : { node, options: [] };
 
 function createSelectionArgs(resource: string | undefined, node: string | undefined): readonly string[] {
   return [
@@ -220,39 +255,33 @@ const MAINTENANCE_USAGE = 'RSC [on | off]';
 export const RESOURCE_LEVEL: Level = {
   name: 'resource',
   commands: {
-    start: createMetaCommand('start resources', { name: 'target-role', value: 'Started' }),
-    stop: createMetaCommand('stop resources', { name: 'target-role', value: 'Stopped' }),
-    promote: createMetaCommand('let the cluster promote instances of promotable clones', {
-      name: 'target-role',
-      value: 'Promoted',
-      promotable: true,
-    }),
-    demote: createMetaCommand('demote all instances of promotable clones', {
-      name: 'target-role',
-      value: 'Unpromoted',
-      promotable: true,
-    }),
+    start: createMetaCommand('start', 'up', 'start resources'),
+    stop: createMetaCommand('stop', 'off', 'stop resources'),
+    promote: createMetaCommand('promote', 'up', 'let the cluster promote instances of promotable clones'),
+    demote: createMetaCommand('demote', 'idle', 'demote all instances of promotable clones'),
     manage: {
       usage: 'RSC …',
       summary: 'let the cluster start and stop resources again',
+      effect: 'up',
       hasPlan: true,
       disturbsProcedures: false,
       help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm --yes" ends it.',
       run: async (session, { words: [, ...ids] }) =>
         ids.length === 0
           ? session.error('usage: manage RSC …')
-          : (await changeMetaAttribute(session, ids, { name: 'is-managed', value: 'true' })) &&
-            endMaintenance(session, ids),
+          : (await changeMetaAttribute(session, ids, 'manage')) && endMaintenance(session, ids),
       complete: listResources,
     },
-    unmanage: createMetaCommand('prevent the cluster from starting and stopping resources', {
-      name: 'is-managed',
-      value: 'false',
-    }),
+    unmanage: createMetaCommand(
+      'unmanage',
+      'hands-off',
+      'prevent the cluster from starting and stopping resources',
+    ),
     maintenance: {
       usage: MAINTENANCE_USAGE,
       otherWords: ['true', 'false', 'yes', 'no'],
       summary: 'begin or end the maintenance of a resource: it is not started, stopped or monitored',
+      effect: 'hands-off',
       hasPlan: true,
       disturbsProcedures: true,
       run: async (session, { words }) => {
@@ -260,14 +289,14 @@ export const RESOURCE_LEVEL: Level = {
         if (id === undefined || !/^(on|off|true|false|yes|no)$/.test(state)) {
           return session.error(`usage: maintenance ${MAINTENANCE_USAGE}`);
         }
-        const metaAttribute = { name: 'maintenance', value: String(isTrue(state)) };
-        return changeMetaAttribute(session, [id], metaAttribute);
+        return changeMetaAttribute(session, [id], isTrue(state) ? 'maintenance' : 'ready');
       },
       complete: (session, words) => (words.length === 1 ? listResources(session) : ['on', 'off']),
     },
     restart: {
       usage: '{RSC … | RSC NODE}',
       summary: 'stop resources and start them again',
+      effect: 'restarted',
       help: `With a node, restarts only the copy of a clone on that node. An address or a primary that is there moves to another copy.
 For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
 if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
@@ -284,6 +313,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     reload: {
       usage: 'RSC',
       summary: 'let a systemd unit read its configuration again where it is active, without a restart',
+      effect: 'on-hosts',
       help: 'For a group or a clone: its units, one after the other, until a reload fails. Other hosts are reached by ssh.',
       hasPlan: false,
       disturbsProcedures: true,
@@ -296,6 +326,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     log: {
       usage: 'RSC [NODE]',
       summary: "show the journal of a resource's unit, or the last output of its agent, from any node",
+      effect: 'none',
       help: [
         'The default for NODE is the node of the last failure, or else one where the resource is active.',
         'For a group, the log is that of the member that has failed last, or else of its unit.',
@@ -314,41 +345,44 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     move: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'move a resource to another node, by a constraint that remains until "clear"',
+      effect: 'there',
       hasPlan: true,
       disturbsProcedures: true,
       help: LIFETIME_HELP,
       aliases: ['migrate'],
-      createArgs: operands => createLocationArgs('--move', operands),
-      report: reportMoveConstraints,
+      verb: 'move',
     }),
     ban: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'ban a resource from a node, by a constraint that remains until "clear"',
+      effect: 'vacated',
       hasPlan: true,
       disturbsProcedures: true,
       help: LIFETIME_HELP,
-      createArgs: operands => createLocationArgs('--ban', operands),
-      report: reportMoveConstraints,
+      verb: 'ban',
     }),
     clear: createToolCommand({
       usage: 'RSC [NODE]',
       otherWords: ['force'],
       summary: 'delete the constraints that "move" and "ban" have created',
+      effect: 'up',
       hasPlan: true,
       disturbsProcedures: false,
       aliases: ['unmove', 'unmigrate', 'unban'],
-      createArgs: operands => createActionArgs('--clear', operands),
+      verb: 'clear',
     }),
     cleanup: createToolCommand({
       usage: '[RSC] [NODE] [force]',
       summary: 'delete failures from the history; the cluster then probes the resources again',
+      effect: 'clean',
       hasPlan: false,
       disturbsProcedures: false,
-      createArgs: operands => createActionArgs('--cleanup', operands),
+      verb: 'cleanup',
     }),
     retry: {
       usage: 'RSC',
       summary: 'end the pause before the next attempt of self-heal; unlike a cleanup, it interrupts nothing',
+      effect: 'up',
       hasPlan: false,
       disturbsProcedures: false,
       run: (session, { words: [, ...ids] }) => requestRetry(session, ids),
@@ -357,14 +391,16 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     refresh: createToolCommand({
       usage: '[RSC] [NODE] [force]',
       summary: 'delete the whole operation history; the cluster then probes the resources again',
+      effect: 'clean',
       hasPlan: false,
       disturbsProcedures: false,
       aliases: ['reprobe'],
-      createArgs: operands => createActionArgs('--refresh', operands),
+      verb: 'refresh',
     }),
     status: {
       usage: '[RSC …]',
       summary: 'show the status of all resources, or the nodes where some are active',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       aliases: ['show', 'list'],
@@ -375,6 +411,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     locate: {
       usage: '[RSC …]',
       summary: 'show the nodes where resources are active',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       run: async (session, { words: [, ...ids] }) =>
@@ -384,6 +421,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     operations: {
       usage: '[RSC] [NODE]',
       summary: 'show the operation history of resources',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       run: (session, { words: [, resource, node] }) => {
@@ -395,6 +433,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     constraints: {
       usage: 'RSC',
       summary: 'show the constraints of a resource',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       run: async (session, { words: [, id] }) => {
@@ -414,6 +453,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
     failcount: {
       usage: FAIL_COUNT_USAGE,
       summary: 'show, set or delete the fail count of a resource on a node',
+      effect: 'none',
       hasPlan: true,
       disturbsProcedures: false,
       run: (session, { words }) => runFailCount(session, words.slice(1)),

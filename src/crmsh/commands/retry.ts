@@ -5,6 +5,7 @@ import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { createRetryRequest, isAttempting, isOpenRetry, type OpenRetry } from '../../core/cib/retry-note.ts';
 import { formatUnmetRequest } from '../../core/report/status/retries.ts';
 import { applyStep } from '../../planning/apply-step.ts';
+import { findServiceSteps } from '../../planning/service-steps.ts';
 import { getClock } from '../cib/client.ts';
 import { waitIfRequested } from '../cib/tool.ts';
 import type { Session } from '../session/session.ts';
@@ -39,13 +40,19 @@ export async function requestRetry(
   const cib = await session.queryCib();
   if (cib === undefined) return false;
   const { now, timeZone } = getClock(session).hostTime();
-  const result = applyStep(cib, { verb: 'retry', subject }, now);
-  if (isExpectedFailure(result)) return session.error(result.message);
-  const reply = await session.request({ kind: 'cib', ...createRetryRequest(subject) });
-  if (!reply.ok) return session.error(reply.message);
+  const steps = findServiceSteps({ cib, now }, { verb: 'retry', subject });
+  for (const step of steps) {
+    const result = applyStep(cib, step, now);
+    if (isExpectedFailure(result)) return session.error(result.message);
+    const reply = await session.request({ kind: 'cib', ...createRetryRequest(step.subject) });
+    if (!reply.ok) return session.error(reply.message);
+  }
   if (!(await waitIfRequested(session))) return false;
-  const retry = session.usesCibFile ? undefined : await awaitVerdict(session, subject);
-  const warning = retry && formatUnmetRequest(retry, timeZone(now));
-  if (warning) session.warn(warning);
+
+  for (const step of session.usesCibFile ? [] : steps) {
+    const retry = await awaitVerdict(session, step.subject);
+    const warning = retry && formatUnmetRequest(retry, timeZone(now));
+    if (warning) session.warn(warning);
+  }
   return true;
 }

@@ -15,6 +15,7 @@ const USAGE = 'RSC {set NAME VALUE | stash NAME | unstash NAME | delete NAME | s
 export const SECRET_COMMAND: Command = {
   usage: USAGE,
   summary: 'keep the value of a parameter, such as a password, out of the configuration',
+  effect: 'on-hosts',
   hasPlan: false,
   disturbsProcedures: false,
   help: `set      make VALUE the secret value

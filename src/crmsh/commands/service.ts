@@ -37,6 +37,7 @@ export const SERVICE_LEVEL: Level = {
     remove: {
       usage: 'SERVICE',
       summary: 'stop a service, and delete it with its addresses, watches, gates and constraints',
+      effect: 'gone',
       hasPlan: true,
       disturbsProcedures: true,
       help: `Each address, watch or gate that anything else uses stays. So do storage outside the service's group, the notes
@@ -51,6 +52,7 @@ With the id of a watch or a gate, it removes only that, and the rules that follo
     set: {
       usage: 'SERVICE NAME=VALUE …',
       summary: 'change settings of a replicated PostgreSQL on all nodes, without a restart of its primary',
+      effect: 'on-hosts',
       hasPlan: true,
       disturbsProcedures: true,
       help: `NAME= deletes a setting. A node that is offline gets it at its start. A value that a node refuses is taken back.

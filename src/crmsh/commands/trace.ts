@@ -170,6 +170,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
   trace: {
     usage: `${USAGE} [FOLDER]`,
     summary: 'let the agent of a resource write traces of its operations',
+    effect: 'on-hosts',
     hasPlan: true,
     disturbsProcedures: false,
     help: 'Without OPERATION, all operations are traced. The files are in FOLDER (default: /var/lib/heartbeat/trace_ra/TYPE).',
@@ -191,6 +192,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
   untrace: {
     usage: USAGE,
     summary: 'end the traces of a resource',
+    effect: 'on-hosts',
     hasPlan: true,
     disturbsProcedures: false,
     run: async (session, { words: [command, ...operands] }) => {

@@ -42,6 +42,7 @@ const SWITCHOVER: Command = {
   ...PROCEDURE,
   usage: 'RSC [NODE] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan]',
   summary: 'move a service or a primary, wait until it runs there, and print its downtime',
+  effect: 'there',
   help: `Without NODE, the cluster chooses. The command refuses a replica that is not ready, and a move that would stop another
 service. It leaves no constraint, unless the service would move back without one.
 
@@ -58,6 +59,7 @@ const DRAIN: Command = {
   ...PROCEDURE,
   usage: 'NODE [--may-stop RSC] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan]',
   summary: 'move the primaries off a node, put it into standby, and wait until it is empty',
+  effect: 'vacated',
   help: `The command refuses if the node has the last healthy copy of a service, or if the others would have no quorum without it.
 "node online" ends the standby.
 
@@ -108,6 +110,7 @@ const DEPLOY: Command = {
   usage:
     'SERVICE COMMAND [--within TIME] [--watch TIME] [--in-place] [--timeout TIME] [--plan] | SERVICE --abort',
   summary: 'install a new release of one service on host after host, and leave all other services alone',
+  effect: 'on-hosts',
   help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal, and must not start the program.
 
 The hosts without clients come first. A stateless service is restarted on each, and must serve before it gets the address. A service with

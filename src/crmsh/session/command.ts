@@ -7,11 +7,37 @@ export interface InputLine {
   readonly text: string;
 }
 
+/**
+ * The state in which a command leaves the service or the node that it names. `test/services` checks it for each recipe.
+ *
+ * - `up`, `off`, `idle`: the service serves; none of its parts runs; it serves no client
+ * - `there`, `vacated`: it serves on the named node; it serves, and no part is on that node
+ * - `same`, `hands-off`: no part is started or stopped; nor does the cluster react to a crash
+ * - `restarted`, `clean`, `gone`: its program has restarted; it serves, and has no failure; the configuration has none of its objects
+ * - `on-hosts`: the command acts on the hosts themselves, and has tests of its own
+ * - `none`: the command reads, or sets a value of exactly the named object
+ */
+export type Effect =
+  | 'up'
+  | 'off'
+  | 'idle'
+  | 'there'
+  | 'vacated'
+  | 'same'
+  | 'hands-off'
+  | 'restarted'
+  | 'clean'
+  | 'gone'
+  | 'on-hosts'
+  | 'none';
+
 export interface Command {
   /** The operands, in the notation of manual pages. */
   readonly usage: string;
   /** One line for the list of commands. */
   readonly summary: string;
+  /** Required in the levels `resource`, `service`, `node` and `maintenance` if the command takes a resource or a node. */
+  readonly effect?: Effect;
   /**
    * The command may run with `--plan`: its only effect is a change of the CIB, or it has none. A command that runs an agent,
    * writes a file or needs a daemon has no plan.

@@ -1,7 +1,7 @@
 /** How well the services run, in numbers that a procedure saves at its begin and must reach again. */
 import { COUNT, dictionary, list, type TypeOf } from '../../core/base/shape.ts';
 import { mayOutlastStop } from '../../core/health/copies.ts';
-import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import { isMeantToBeStopped } from '../../core/health/expectations.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { listServices, type Service } from './copies.ts';
 
@@ -40,9 +40,9 @@ export const takeCensus = (services: readonly Service[]): Census =>
   );
 
 /** An administrator may have stopped or deleted the service since a procedure began. */
-export function shouldRun({ resourceById }: ClusterStatus, id: string): boolean {
-  const root = resourceById.get(id);
-  return root !== undefined && !isStoppedOnPurpose(root);
+export function shouldRun(status: ClusterStatus, id: string): boolean {
+  const root = status.resourceById.get(id);
+  return root !== undefined && !isMeantToBeStopped(status, root);
 }
 
 interface Comparison {

@@ -1,6 +1,6 @@
 /** The running copies of services, as a procedure judges them. A fence device is no service. */
 import { findAttempt } from '../../core/cib/healing-notes.ts';
-import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import { isMeantToBeStopped } from '../../core/health/expectations.ts';
 import { indexUnstable } from '../../core/health/probations.ts';
 import { listCheckedCopies } from '../../core/health/serving.ts';
 import { parseScore } from '../../core/model/score.ts';
@@ -59,7 +59,7 @@ function readService(status: ClusterStatus, root: ResourceStatus): Service {
   const isServed =
     healthy.size > 0 && (root.bundle !== undefined || (kind !== 'single' && root.flags.unique));
   const missing = listPrimitives(root).flatMap(part =>
-    isServed || healthy.has(getDisplayId(part)) || isStoppedOnPurpose(part) ? [] : getDisplayId(part),
+    isServed || healthy.has(getDisplayId(part)) || isMeantToBeStopped(status, part) ? [] : getDisplayId(part),
   );
   const unstableNodes =
     kind === 'several' ? (indexUnstable(status).get(root.id) ?? []).map(({ node }) => node) : [];

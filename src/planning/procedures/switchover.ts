@@ -1,6 +1,7 @@
 /** Moves a service, or the primary of a promotable clone, to another node. */
 
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { formatList } from '../../core/base/text.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { formatPreferId, SWITCHOVER_PREFIX } from '../../core/model/command-ids.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
@@ -9,7 +10,9 @@ import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { findPlaces } from '../places.ts';
 import { listStrayCopies } from '../risks/stray-copies.ts';
+import { findServiceSteps } from '../service-steps.ts';
 import { findUnreadyPlaces } from '../unready-places.ts';
+import { yieldMoveToWatches } from '../watched-moves.ts';
 import {
   findReplicaProblem,
   findService,
@@ -36,7 +39,17 @@ export function beginSwitchover(
   present: Schedule,
   request: SwitchoverRequest,
 ): Beginning {
-  const service = findService(present.status, request.resource);
+  const moved = findServiceSteps(input, { verb: 'move', subject: request.resource }).map(
+    ({ subject }) => subject,
+  );
+  if (moved.length > 1)
+    return {
+      refusals: [
+        `the addresses ${formatList(moved)} of ${request.resource} move separately; name one of them`,
+      ],
+    };
+
+  const service = findService(present.status, moved[0] ?? request.resource);
   if (service === undefined) return { refusals: [`there is no service ${request.resource}`] };
   const problem = findServiceProblem(present.status, service);
   if (problem !== undefined) return { refusals: [problem] };
@@ -174,8 +187,16 @@ export function endSwitchover(input: ScheduleInput, status: ClusterStatus, id: s
   const reason = describeReturn(outlook.transitions[0], service, next);
   const consequence = next === undefined ? 'stop' : `move to ${next}`;
   const preference = createPreference(status, service, { id: keptId, node });
+  const unconditional = replaceLocations(cib, isOwn, [preference]);
+  const kept = yieldMoveToWatches({ ...input, cib: unconditional }, id);
+  if (kept !== unconditional && findNodeOf(lookAhead(input, kept).services, id) !== node)
+    return {
+      cib,
+      lines: [result, `${nameService(service)} will ${consequence}, because a watch fails on ${node}`],
+    };
+
   return {
-    cib: replaceLocations(cib, isOwn, [preference]),
+    cib: kept,
     lines: [
       result,
       `the constraint ${keptId} stays: without it, ${nameService(service)} would ${consequence}${reason && ` (${reason})`}`,

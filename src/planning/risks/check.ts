@@ -36,6 +36,7 @@ import { listStrayCopies } from './stray-copies.ts';
 import { listSwappedAgents } from './swapped-agents.ts';
 import { listUntriedSettings } from './untried-settings.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
+import { listUnwrappedServers } from './unwrapped-servers.ts';
 import { listWarnings } from './warnings.ts';
 import { listWatchdogsWithDisks } from './watchdog-with-disks.ts';
 
@@ -109,6 +110,7 @@ function judgeConfiguration(
     ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
     ...listDeletedDeployments(comparison),
     ...listSwappedAgents(comparison),
+    ...listUnwrappedServers(comparison),
     ...listUnwatchedPrimaries(input, comparison),
     ...listUnfitTimeouts(comparison),
     ...listLiftedLimit(input.cib, changed),

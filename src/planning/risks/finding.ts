@@ -33,6 +33,7 @@ export const RULES = {
   'untied-writer': refused('protection'),
   'outdated-replica': refused('protection'),
   'swapped-agent': refused('protection'),
+  'unwrapped-server': refused('protection'),
   'deleted-deployment': refused('protection'),
   'lost-protection': asked('protection'),
   'lifted-limit': asked('protection'),

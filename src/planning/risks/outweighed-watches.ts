@@ -1,60 +1,13 @@
-/**
- * A *watch* is a location rule that moves a service off a node without a cable, a gateway or a serving program. Its score is finite, so
- * a larger preference for that node keeps the service there.
- */
+/** The score of a watch is finite, so a larger preference for a node keeps the service there when that watch fails. */
 
-import {
-  type Flaw,
-  listConstraints,
-  listServices,
-  readConnectionValues,
-} from '../../core/health/settings.ts';
-import { indexResources } from '../../core/health/ties.ts';
+import type { Flaw } from '../../core/health/settings.ts';
 import { isCommandId, isMoveId } from '../../core/model/command-ids.ts';
-import { INFINITY, MINUS_INFINITY, parseScore } from '../../core/model/score.ts';
+import { MINUS_INFINITY } from '../../core/model/score.ts';
 import { getTopResource } from '../../core/report/status/resource-properties.ts';
 import type { Location } from '../../core/scheduler/model/constraints.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
-
-interface Watch {
-  readonly constraint: string;
-  /** The top-level resource. */
-  readonly service: string;
-  /** The score that a node loses when its test fails. */
-  readonly weight: number;
-  /** Continues "a node that". */
-  readonly fault: string;
-}
-
-function readWatch(status: ClusterStatus, rule: XmlElement): Pick<Watch, 'weight' | 'fault'> | undefined {
-  const connections = readConnectionValues(status);
-  const names = [...walk(rule)].flatMap(
-    part => attribute(part, 'attribute') ?? attribute(part, 'score-attribute') ?? [],
-  );
-  const scoreText = attribute(rule, 'score') ?? connections.get(attribute(rule, 'score-attribute') ?? '');
-  const weight = Math.abs(parseScore(scoreText ?? '') ?? 0);
-
-  if (names.some(name => connections.has(name)))
-    return { weight, fault: 'has lost its cable or its gateway' };
-  const readsCheck = listServices(status).some(([, { meta }]) =>
-    names.includes(meta.get('check-attribute') ?? ''),
-  );
-  return readsCheck ? { weight, fault: 'does not serve' } : undefined;
-}
-
-const listWatches = (status: ClusterStatus): readonly Watch[] =>
-  listConstraints(status, 'rsc_location').flatMap(location => {
-    const resource = indexResources(status).get(attribute(location, 'rsc') ?? '');
-    if (resource === undefined) return [];
-
-    const place = { constraint: idOf(location) ?? '', service: getTopResource(resource).id };
-    return childrenNamed(location, 'rule').flatMap(rule => {
-      const watch = readWatch(status, rule);
-      return watch === undefined ? [] : { ...place, ...watch };
-    });
-  });
+import { isPreferringWatch, listWatches } from '../watches.ts';
 
 /** The constraint with the largest score, if the scores of the nodes differ by the weight or more. */
 function findOutweighing(preferences: readonly Location[], nodeNames: readonly string[], weight: number) {
@@ -73,7 +26,7 @@ function findOutweighing(preferences: readonly Location[], nodeNames: readonly s
 
 export function listOutweighedWatches(status: ClusterStatus): readonly Flaw[] {
   const watches = listWatches(status);
-  const finiteWatches = watches.filter(({ weight }) => weight > 0 && weight < INFINITY);
+  const finiteWatches = watches.filter(isPreferringWatch);
   if (finiteWatches.length === 0) return [];
 
   // A switchover and a drain delete their own constraints.

@@ -25,6 +25,7 @@ export const EDIT_COMMANDS: Readonly<Record<string, Command>> = {
   delete: {
     usage: '[--force] ID …',
     summary: 'delete objects and the constraints that refer to them',
+    effect: 'gone',
     hasPlan: true,
     disturbsProcedures: true,
     help: `The members of a deleted group or clone are kept, and each of them gets its constraints.
@@ -36,6 +37,7 @@ An active resource is deleted only with --force. The commit then stops it first;
   rename: {
     usage: 'OLD NEW',
     summary: 'change the id of an object and all references to it',
+    effect: 'same',
     hasPlan: true,
     disturbsProcedures: false,
     run: async (session, { words }) => {
