@@ -34,6 +34,7 @@ export interface ReleaseJob {
 export const GATE: readonly string[] = [
   'tests',
   'manual',
+  'services',
   'sim/fresh-seeds',
   ...Object.values({
     upgrades: 'upgrade healing-upgrade adopt',
@@ -201,6 +202,12 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       readsPage: isReadByOtherTests,
     },
     { name: 'manual', command: runTests(MANUAL_TESTS), needs: [], minutes: 1, readsPage: () => true },
+    {
+      name: 'services',
+      command: runTests('test/services/table.long.test.ts', 'FULL_SWEEP=1'),
+      needs: [needPackages('pcs')],
+      minutes: 5,
+    },
     { name: 'full-sweeps', command: runTests(FULL_SWEEPS, 'FULL_SWEEP=1'), needs: [], minutes: 120 },
     {
       name: 'postgresql-18',
