@@ -17,6 +17,7 @@ import {
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
+import { findNeededVolumes } from './needed-volumes.ts';
 import { readAgent, readResourceMeta } from './resource-meta.ts';
 import type { RuleContext } from './rules/context.ts';
 import { sectionOf } from './sections.ts';
@@ -69,6 +70,9 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
 
   // The stop of a file system ends the containers that keep its disk, but no unmanaged one. That file system can be a removed one.
   for (const key of unmanaged) options.set(key, { ...options.get(key), isUnmanaged: true });
+
+  for (const [id, volumes] of findNeededVolumes(cib))
+    options.set(id, { ...options.get(id), neededVolumes: volumes.join(' ') });
 
   // Without an entry, a primitive that is named like a part of a bundle would get the options of that bundle,
   // and a file system with `verify-stop=false` would count as removed.

@@ -85,6 +85,8 @@ function declareAction(object: typeof openRecord) {
     isFirstProbe: optional(TRUE),
     /** Likewise. */
     unmanaged: optional(list(ANY_TEXT)),
+    /** Likewise. */
+    volumes: optional(list(ANY_TEXT)),
     /** Only in the record of an active resource: an operation that has started and not ended. */
     unfinished: optional(ANY_TEXT),
     /** Only in the record of an active resource: its `check-attribute`, while that is 1. */

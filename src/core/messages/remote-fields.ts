@@ -105,6 +105,7 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   ...(action.options && listActionFields(action.options)),
   lrmd_first_probe: action.isFirstProbe,
   lrmd_unmanaged: action.unmanaged?.join(' '),
+  lrmd_volumes: action.volumes?.join(' '),
 });
 
 function readOptions(source: XmlElement): RemoteAction['options'] {
@@ -121,6 +122,7 @@ export const readAction = (source: XmlElement): RemoteAction => ({
     options: readOptions(source),
     isFirstProbe: readFlag(source, 'lrmd_first_probe'),
     unmanaged: attribute(source, 'lrmd_unmanaged')?.split(' '),
+    volumes: attribute(source, 'lrmd_volumes')?.split(' '),
   }),
   parameters: readParameters(source),
 });

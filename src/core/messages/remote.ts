@@ -42,6 +42,8 @@ export interface RemoteAction extends RemoteOperation {
   readonly isFirstProbe?: true;
   /** Not in Pacemaker. Only for the verified stop of a file system: the resources that must get no signal. */
   readonly unmanaged?: readonly string[];
+  /** Not in Pacemaker. The file systems that are thawed before this action. */
+  readonly volumes?: readonly string[];
 }
 
 /** A channel is the connection of one tool on the remote node to a service of the cluster. */

@@ -124,6 +124,8 @@ export type ExecutorOptions = {
 } & {
   /** For the stop of a file system: see `executor/disk-spares.ts`. */
   readonly isUnmanaged?: true;
+  /** The ids of the file systems that are thawed before its stop, with spaces between them: see `cib/needed-volumes.ts`. */
+  readonly neededVolumes?: string;
 };
 
 const ROWS = Object.entries(EXECUTOR_OPTIONS) as readonly (readonly [OptionKey, OptionRow])[];

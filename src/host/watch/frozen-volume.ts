@@ -1,6 +1,7 @@
 /**
- * Thaws a file system before its stop. `umount` succeeds on a frozen one, as during a snapshot, but the kernel keeps its blocks in
- * memory. The next mount on this host would use those, and overwrite all that another host has written meanwhile.
+ * Thaws a file system before its stop, and before that of a resource that needs it. `umount` succeeds on a frozen one, as during
+ * a snapshot, but the kernel keeps its blocks in memory. The next mount on this host would use those, and overwrite all that
+ * another host has written meanwhile.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -26,16 +27,19 @@ async function thaw(directory: string): Promise<void> {
 }
 
 /** Runs before each action. Resolves when the agent may begin, and never rejects. */
-export async function thawBeforeStop({ action, agent, parameters }: Spawn, log: Log): Promise<void> {
-  const { directory } = parameters;
+export async function thawBeforeStop(effect: Spawn, log: Log): Promise<void> {
+  const { action, agent, parameters, resource, thawsFolders = [] } = effect;
   const endsVolume = action === 'stop' && isFilesystemAgent(agent) && !isBindMount(parameters);
-  if (directory === undefined || !endsVolume) return;
+  const folders = [...thawsFolders, ...(endsVolume && parameters.directory ? [parameters.directory] : [])];
+  if (folders.length === 0) return;
 
-  const thawing = thaw(directory).then(
-    () => log.write('warning', `${directory} was frozen, and is thawed for its stop`),
-    () => undefined,
+  const thawing = folders.map(folder =>
+    thaw(folder).then(
+      () => log.write('warning', `${folder} was frozen, and is thawed for the ${action} of ${resource}`),
+      () => undefined,
+    ),
   );
-  await waitAtMost(thawing, MAX_WAIT_MS);
+  await waitAtMost(Promise.all(thawing), MAX_WAIT_MS);
 }
 
 /**

@@ -22,6 +22,7 @@ import { reportAlert } from './alerts.ts';
 import { isDiskStop, listSpares } from './disk-spares.ts';
 import { endWatch, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
+import { listNeededFolders } from './needed-volumes.ts';
 import { getOptions, selectTracking } from './options.ts';
 import {
   CANCELLED,
@@ -130,6 +131,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   // The host waits for late processes, resets connections, and tests writes within the timeout of the action.
   const timeLeftMs = run.deadline - turn.env.now;
   const writeTest = selectWriteTest(turn.state, action);
+  const thawsFolders = listNeededFolders(turn.state, action);
 
   turn.effects.push({
     kind: 'spawn',
@@ -143,6 +145,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
     ...(writeTest && { testsWrites: { ...writeTest, timeoutMs: timeLeftMs } }),
     ...(isVerifiedStop && isDiskStop(action) && { spares: listSpares(turn.state, action) }),
+    ...(thawsFolders.length > 0 && { thawsFolders }),
     // The host ends the parts of the service that an earlier run of this stop has left. The stop of a stray copy has only one run.
     ...(isVerifiedStop && (run.remains ?? run.strayActions) !== undefined && { repeatsStop: true }),
     // Without its secrets the agent could fail this stop, and the node would be fenced for a service that has never started.

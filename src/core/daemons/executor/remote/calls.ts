@@ -19,6 +19,7 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
 import { isDiskStop, listUnmanaged } from '../disk-spares.ts';
 import { finishMetadataRun } from '../metadata.ts';
+import { listNeededVolumes } from '../needed-volumes.ts';
 import { getOptions } from '../options.ts';
 import { createTimeout, type Outcome } from '../outcome.ts';
 import { enqueueDueActions, startNextActions } from '../queue.ts';
@@ -85,6 +86,11 @@ function nameUnmanaged(turn: Turn, { work }: Connection, run: NodeRun): Pick<Rem
   return unmanaged.length > 0 ? { unmanaged } : {};
 }
 
+function nameVolumes({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'volumes'> {
+  const volumes = run.kind === 'action' ? listNeededVolumes(state.options, run.action) : [];
+  return volumes.length > 0 ? { volumes } : {};
+}
+
 /** Returns the time at which the result of a call that is sent now is overdue. */
 function findCheckTime(turn: Turn, run: NodeRun): Instant {
   const { options } = selectOptions(turn, run);
@@ -142,6 +148,7 @@ function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
     ...selectOptions(turn, run),
     ...markFirstProbe(connection, run),
     ...nameUnmanaged(turn, connection, run),
+    ...nameVolumes(turn, run),
   };
   const purpose = { kind: 'execute', run: run.effect } as const;
   sendCommand(turn, connection, { kind: 'execute', action: order, reportsChangesOnly: false }, purpose);
