@@ -70,7 +70,7 @@ location shop-home shop 100: node1`);
         /"crm cluster roll" is unfinished. It has stopped: interrupted/,
       );
       await run('touch /run/not-rebooted');
-      await type('crm cluster roll --watch 1s --reboot true');
+      await type('crm cluster roll --watch 1s --reboot true -N node1');
       await waitFor('node2', 'crm cluster roll --wait');
       assert.match(await hosts.execute('node2', 'journalctl -u crm-roll -o cat'), /reboot node1/);
       assert.equal(await run('test ! -e /run/not-rebooted && crm configure show'), configuration);

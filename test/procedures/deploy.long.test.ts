@@ -1,6 +1,6 @@
 /**
  * Each fault at each step of a deployment, among them a kill of the command and the crash of each host. Afterwards the hosts fail in turn, and the
- * command is repeated. Without `FULL_SWEEP=1`, a share of these runs.
+ * command is repeated with the next release. Without `FULL_SWEEP=1`, a share of these runs.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,7 +9,7 @@ import type { CommandResult, Inspection } from '../support/hosts/procedure-judge
 import { Injector, type SweptHosts, sweepProcedure } from '../support/hosts/procedure-sweep.ts';
 import { isInShare } from './share.ts';
 
-const LINE = 'service deploy shop "install 2" --watch 3s --timeout 60s';
+const LINE = 'service deploy shop "install shipped" --watch 3s --timeout 60s';
 /** Enough for a fencing, a boot and a failover, and longer than the life of a mark. */
 const REST_MS = 60_000;
 const SPACING = 100;
@@ -19,8 +19,10 @@ const isAlwaysTried = (trial: string): boolean =>
   /^data 2 a kill and a crash of . at \d+ (?:cib patch|command)/.test(trial);
 
 const listMisses = (site: DeploySite): readonly string[] => [
-  ...[...site.installed].flatMap(([node, release]) => (release === '2' ? [] : `${node} has the old release`)),
-  ...(site.running.get(site.holder ?? '') === '2' ? [] : ['the clients lack the new release']),
+  ...[...site.installed].flatMap(([node, release]) =>
+    release === site.shipped ? [] : `${node} has the old release`,
+  ),
+  ...(site.running.get(site.holder ?? '') === site.shipped ? [] : ['the clients lack the new release']),
   ...(site.readConfiguration().includes('cli-deploy') ? ['its objects stay'] : []),
 ];
 
@@ -51,6 +53,7 @@ async function inspect(
 
   site.injector = new Injector();
   if (misses.length > 0) {
+    site.shipped = '3';
     const { errors } = await site.crm(LINE, 'b');
     broken.push(...listMisses(site).map(miss => `after the repetition, ${miss}: ${errors}`));
   }

@@ -39,7 +39,7 @@ test('a roll that 0.3.0 has stopped shows with its reason, and continues at its 
   await site.crm('node drain b');
   const { cib } = site.readStatus();
   assert.ok(site.cluster.request(site.cluster.node('a'), createWrite(cib, writeProgress(cib, progress))).ok);
-  const { status, errors } = await site.crm('cluster roll patch');
+  const { status, errors } = await site.crm('cluster roll patch --continue');
   assert.equal(status, 0, errors);
   assert.match(errors, /this command skips a,/);
   assert.deepEqual(site.log, ['command b', 'start-cluster b']);

@@ -57,7 +57,7 @@ export class Trial extends ProcedureSite {
     this.cluster.run(15_000);
     for (const host of this.names) this.execute({ host, operation: { kind: 'start-cluster' } }, host);
     this.cluster.run(15_000);
-    return this.crm(line);
+    return this.crm(`${line} --continue`);
   }
 
   /** A command of the colleague. Its result must stay, if it has a name and a pattern. */

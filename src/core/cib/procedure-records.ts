@@ -165,9 +165,13 @@ export function parseRollValue(text = ''): unknown {
   }
 }
 
+/** For a roll and a deployment. */
+export const formatRepetitionAdvice = (command: string): string =>
+  `The same command begins again, and with --continue it skips the finished hosts; "${command} --abort" gives it up`;
+
 function describeProgress(command: string, troubleValue: string | undefined): ProcedureRecord {
   const trouble = parseRollValue(troubleValue);
-  const advice = `The same command continues it; "${command} --abort" gives it up.`;
+  const advice = `${formatRepetitionAdvice(command)}.`;
   return typeof trouble === 'string'
     ? { ...abandon(command, `It has stopped: ${trouble}. ${advice}`), state: 'stopped' }
     : abandon(command, advice);

@@ -9,7 +9,12 @@ const PROCEDURE = {
   checksOperands: true,
 } as const;
 
-const STATUS_HELP = `Exit status: 0 done; 1 refused, and nothing was changed; 2 stopped at a failure or at the time limit; 130 interrupted.
+const EXIT_HELP =
+  'Exit status: 0 done; 1 refused, and nothing was changed; 2 stopped at a failure or at the time limit; 130 interrupted.';
+const RESTART_HELP = `${EXIT_HELP}
+The same command begins again on all hosts afterwards.`;
+const CONTINUE_HELP = '--continue       after a stop, skip the finished hosts';
+const STATUS_HELP = `${EXIT_HELP}
 The same command continues afterwards.`;
 
 const TIMEOUT_HELP = '--timeout TIME   the longest wait (default: 30min)';
@@ -76,7 +81,7 @@ ${STATUS_HELP}`,
 const ROLL: Command = {
   ...PROCEDURE,
   usage:
-    '[COMMAND] [--reboot] [-N NODE …] [--may-stop RSC] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--plan] | --wait | --abort',
+    '[COMMAND] [--reboot] [-N NODE …] [--may-stop RSC] [--may-lose SLOT] [--watch TIME] [--timeout TIME] [--continue] [--plan] | --wait | --abort',
   summary: 'for one host after the other: drain it, run a command, reboot it, and wait until all is healthy',
   help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal.
 
@@ -86,11 +91,12 @@ ${MAY_STOP_HELP}
 ${MAY_LOSE_HELP}
 --watch TIME     how long the services must run on a finished host before the next one is changed (default: 30s)
 --timeout TIME   the longest time for each step (default: 30min)
+${CONTINUE_HELP}
 --wait           follow the roll that is running, and return its exit status; 0 if none is unfinished
 --abort          give up a roll that has stopped; a drained node stays in standby
 --from PROCESS   take the roll over from this process; the roll uses it before it reboots its own host
 
-${STATUS_HELP} With 3, this host is about to reboot, and another one continues the roll.`,
+${RESTART_HELP} With 3, this host is about to reboot, and another one continues the roll.`,
   run: async (session, { words }) => (await import('./roll.ts')).rollCluster(session, words.slice(1)),
   complete: () => [
     '--reboot',
@@ -100,6 +106,7 @@ ${STATUS_HELP} With 3, this host is about to reboot, and another one continues t
     '--watch',
     '--timeout',
     '--plan',
+    '--continue',
     '--wait',
     '--abort',
   ],
@@ -108,10 +115,10 @@ ${STATUS_HELP} With 3, this host is about to reboot, and another one continues t
 const DEPLOY: Command = {
   ...PROCEDURE,
   usage:
-    'SERVICE COMMAND [--within TIME] [--watch TIME] [--in-place] [--timeout TIME] [--plan] | SERVICE --abort',
+    'SERVICE COMMAND [--within TIME] [--watch TIME] [--in-place] [--allow interruption] [--timeout TIME] [--continue] [--plan] | SERVICE --abort',
   summary: 'install a new release of one service on host after host, and leave all other services alone',
   effect: 'on-hosts',
-  help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal, and must not start the program.
+  help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal. Its start of the unit fails on a host without the service.
 
 The hosts without clients come first. A stateless service is restarted on each, and must serve before it gets the address. A service with
 one copy is switched over, and goes back if it fails there. If it has data in the cluster, it never goes back to an old release.
@@ -119,14 +126,17 @@ one copy is switched over, and goes back if it fails there. If it has data in th
 --within TIME    the longest wait for a good answer to its check-url (default: the timeout of its start)
 --watch TIME     how long the release must have clients before the last host is changed (default: 30s; if stateless, 0)
 --in-place       if no other host can take the clients, accept a restart on their host
+--allow interruption
+                 accept the restart of the services that need this one
 --timeout TIME   the longest time for each step (default: 30min)
+${CONTINUE_HELP}
 --abort          give up a deployment that has stopped; a service with data stays banned from the hosts with another release
 
-${STATUS_HELP} Another command begins again on all hosts.`,
+${RESTART_HELP}`,
   run: async (session, { words }) => (await import('./deploy.ts')).deployService(session, words.slice(1)),
   complete: async (session, words) =>
     words.length > 1
-      ? ['--within', '--watch', '--in-place', '--timeout', '--plan', '--abort']
+      ? ['--within', '--watch', '--in-place', '--allow', '--timeout', '--continue', '--plan', '--abort']
       : (await import('../cib/complete-service.ts')).completeService(session, words),
 };
 

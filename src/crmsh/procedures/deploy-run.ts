@@ -15,6 +15,7 @@ import { decideDeployment } from '../../planning/procedures/deploy/steps.ts';
 import { isPartOf, type Subject } from '../../planning/procedures/deploy/subject.ts';
 import type { DeployAction, DeployGoal } from '../../planning/procedures/deploy/turn.ts';
 import { listTiedAddresses, type ReachablePorts } from '../../planning/procedures/reachability.ts';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 import type { RollHosts } from './roll-hosts.ts';
 
 interface Setting {
@@ -50,8 +51,15 @@ export async function runDeployment(setting: Setting, goal: DeployGoal): Promise
   );
 }
 
+/** The class `service` can also mean an init script, whose start by the cluster would not lift the refusal. */
+const listUnits = ({ primitives }: Subject): readonly string[] => [
+  ...new Set(
+    primitives.flatMap(({ agent }) => (agent?.standard === 'systemd' ? toUnitName(agent.type) : [])),
+  ),
+];
+
 async function perform(
-  { client, hosts }: Setting,
+  { client, hosts, subject }: Setting,
   goal: DeployGoal & { readonly reachable: readonly ReachablePorts[] },
   action: DeployAction,
 ): Promise<ActionResult> {
@@ -60,7 +68,9 @@ async function perform(
     case 'finish':
       return performWrite(client, action);
     case 'command':
-      return hosts.runCommand(action.node, goal, line => client.report(`    | ${line}`));
+      return hosts.runCommand(action.node, { ...goal, units: listUnits(subject) }, line =>
+        client.report(`    | ${line}`),
+      );
     case 'cleanup':
       return cleanUp(client, action);
     case 'connect': {

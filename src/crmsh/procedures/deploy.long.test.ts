@@ -119,7 +119,7 @@ for (const release of ['2-errs', '2-crashes']) {
   });
 }
 
-test('a command that fails leaves the clients alone, and its repetition skips the finished hosts', async () => {
+test('a command that fails leaves the clients alone, and --continue skips the finished hosts', async () => {
   const site = new DeploySite('data', 3);
   site.host('c').exitStatus = 7;
   const { status, errors } = await deploy(site, '2');
@@ -128,9 +128,69 @@ test('a command that fails leaves the clients alone, and its repetition skips th
   assert.deepEqual(site.served, ['1 on b']);
 
   site.host('c').exitStatus = 0;
-  await assertDeploys(site, '2');
+  await assertDeploys(site, '2', '--continue');
   assert.deepEqual(site.listCommands(), ['a', 'c', 'b']);
 });
+
+for (const kind of ['stateless', 'single', 'data'] as const)
+  test(`after a failure on the last host of a ${kind} service, the same command brings the next release to all hosts`, async () => {
+    const site = new DeploySite(kind);
+    site.host('b').exitStatus = 7;
+    site.shipped = '2';
+    assert.equal((await deploy(site, 'shipped')).status, 2);
+
+    site.host('b').exitStatus = 0;
+    site.shipped = '3';
+    assert.equal((await deploy(site, 'shipped')).status, 0);
+    assert.deepEqual(new Set([...site.installed.values(), ...site.running.values()]), new Set(['3']));
+    assert.deepEqual(site.unsafeActions, []);
+  });
+
+for (const [situation, statement] of [
+  ['no constraint', 'property cluster-name=shop'],
+  ['the constraint of a move', 'location cli-prefer-shop shop inf: b'],
+])
+  for (const [lost, spare, line] of [
+    ['b', 'a', /^run:/],
+    ['a', 'b', /^b \(2 of 2\)/],
+  ] as const)
+    test(`a service without data and with ${situation} fails over to ${spare} after a kill of its deployment`, async () => {
+      const site = new DeploySite('single');
+      site.cluster.configure(statement);
+      site.onLine = killAt(line);
+      await assert.rejects(deploy(site, '2'), /killed/);
+      assert.equal(site.holder, lost);
+
+      site.cluster.destroy(lost);
+      site.cluster.run(30_000);
+      assert.equal(site.holder, spare);
+    });
+
+test('--allow interruption accepts the restart of a service that follows by an order', async () => {
+  const site = new DeploySite('single');
+  site.cluster.configure('order web-after-shop Mandatory: shop web');
+  assert.match(
+    (await deploy(site, '2')).errors,
+    /would also interrupt web; --allow interruption accepts that/,
+  );
+  await assertDeploys(site, '2', '--allow interruption');
+  assert.equal(site.cluster.locate('web').length, 1);
+});
+
+for (const [tie, statements, goesBack] of [
+  ['a primary', 'order shop-after-db Optional: db:promote shop:start', false],
+  [
+    'an application with a database',
+    'order o1 Optional: db:promote web:start; order o2 Mandatory: web shop',
+    true,
+  ],
+] as const)
+  test(`a service that is tied to ${tie} ${goesBack ? 'goes' : 'does not go'} back from a bad release`, async () => {
+    const site = new DeploySite('single');
+    site.cluster.configure(statements);
+    assert.equal((await deploy(site, '2-errs', '--within 10s')).status, 2);
+    assert.equal(site.served.at(-1), goesBack ? '1 on b' : '2-errs on a');
+  });
 
 test('a deployment overrides the constraint of a move, and a host in standby gets the release', async () => {
   const site = new DeploySite('single', 3);

@@ -51,6 +51,8 @@ const OPTIONS = {
   ...MOVE_OPTIONS,
   within: { type: 'string' },
   'in-place': { type: 'boolean' },
+  allow: { type: 'string' },
+  continue: { type: 'boolean' },
   abort: { type: 'boolean' },
 } as const;
 
@@ -68,6 +70,8 @@ interface Request {
   readonly watch?: string;
   readonly within?: string;
   readonly 'in-place'?: boolean;
+  readonly allow?: string;
+  readonly continue?: boolean;
 }
 
 export async function deployService(session: Session, words: readonly string[]): Promise<boolean> {
@@ -78,6 +82,8 @@ export async function deployService(session: Session, words: readonly string[]):
   if (positionals.length > 2) return session.error('a command with blanks needs quotes');
   const isValid = values.abort ? words.length === 2 : command.trim() !== '';
   if (name === undefined || !isValid) return session.error('usage: deploy SERVICE COMMAND | SERVICE --abort');
+  if ((values.allow ?? 'interruption') !== 'interruption')
+    return session.error(`--allow: unknown risk "${values.allow}"; valid: interruption`);
 
   const all = requireLiveCluster(session) ? session.accept(await selectHosts(session, [])) : undefined;
   if (all === undefined) return false;
@@ -112,7 +118,8 @@ function parseTimes(session: Session, request: Request, input: ScheduleInput, su
 async function start(context: Context, request: Request): Promise<boolean> {
   const { session, client, hosts } = context;
   const input = await client.readInput();
-  const subject = session.accept(readSubject(readClusterStatus(input), request.name));
+  const mayInterrupt = request.allow !== undefined;
+  const subject = session.accept(readSubject(readClusterStatus(input), request.name, { mayInterrupt }));
   const times = subject && parseTimes(session, request, input, subject);
   if (subject === undefined || times === undefined) return false;
 
@@ -121,7 +128,12 @@ async function start(context: Context, request: Request): Promise<boolean> {
     return session.error(describeRunner(subject.id, saved.runner));
 
   const { command, 'in-place': isInPlace = false } = request;
-  const progress = await createProgress(context, input, { subject, saved, command });
+  const progress = await createProgress(context, input, {
+    subject,
+    saved,
+    command,
+    continues: request.continue === true,
+  });
   // A deployment that continues has constraints of its own, and can be beyond the step that a new one refuses.
   const isRevival = isHeldDown(input, subject);
   const nodes = listNeededHosts(readClusterStatus(input), { isRevival }, progress);
@@ -141,6 +153,7 @@ async function start(context: Context, request: Request): Promise<boolean> {
     service: subject.id,
     command,
     isInPlace,
+    mayInterrupt,
     isRevival,
     saved,
     first: { ...progress, runner },
@@ -151,7 +164,11 @@ async function start(context: Context, request: Request): Promise<boolean> {
   if (result.outcome !== 'done') return reportResult(session, result);
 
   const downtimes = await queryDowntimes(client, progress.firstEvent);
-  const own = downtimes?.filter(({ resource }) => isPartOf(input, subject, resource));
+  const own = downtimes?.filter(
+    ({ resource }) =>
+      isPartOf(input, subject, resource) ||
+      subject.followers.includes(findServiceParts(input.cib, resource)?.id ?? ''),
+  );
   return reportResult(session, { ...result, downtimes: own });
 }
 
@@ -159,22 +176,28 @@ interface Work {
   readonly subject: Subject;
   readonly saved: Deployment | undefined;
   readonly command: string;
+  /** The finished hosts are skipped. */
+  readonly continues: boolean;
 }
 
 async function createProgress(
   { client }: Context,
   input: ScheduleInput,
-  { subject, saved, command }: Work,
+  { subject, saved, command, continues }: Work,
 ): Promise<Deployment> {
   const work = identifyWork({ command, reboots: false });
   // A host may have been added or removed since the begin.
   const nodes = listPossibleHosts(input, subject.id);
-  if (saved?.work === work && saved.runner !== undefined) return { ...saved, nodes };
+  if (continues && saved?.work === work && saved.runner !== undefined) return { ...saved, nodes };
 
   // The outage of a bad release is not the downtime of its repair.
   const firstEvent = (await queryEvents(client))?.at(-1)?.order ?? 0;
-  if (saved !== undefined)
-    return { ...(saved.work === work ? saved : beginAgain(saved)), nodes, work, firstEvent };
+  if (saved !== undefined) {
+    // The host of the step is not finished, so it needs the corrected command.
+    const isOutdated = saved.work !== work && listUnfinished(saved).includes(saved.node ?? '');
+    const continued = isOutdated ? { ...saved, step: 'choose' as const } : saved;
+    return { ...(continues ? continued : beginAgain(saved)), nodes, work, firstEvent };
+  }
   const format = FORMAT_VERSIONS['deployment progress'];
   return { format, nodes, touched: [], finished: [], step: 'choose', isProven: false, firstEvent, work };
 }
@@ -201,7 +224,7 @@ async function listUnreachableHosts(
   return (await Promise.all(problems)).flat();
 }
 
-interface PlanFacts extends Omit<Work, 'saved'> {
+interface PlanFacts extends Pick<Work, 'subject' | 'command'> {
   readonly progress: Deployment;
   readonly withinMs: number;
   readonly watchMs: number;

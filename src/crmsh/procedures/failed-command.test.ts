@@ -11,7 +11,7 @@ test('the host of a failed command gets no service back, and --abort names it', 
     if (!/to run for/.test(line)) return;
     for (const service of ['web', 'till']) site.cluster.world.truth.set(service, 'a', undefined);
   };
-  const { output, errors } = await site.crm(ROLL);
+  const { output, errors } = await site.crm(`${ROLL} --continue`);
   assert.match(errors, /has failed on a/);
   assert.doesNotMatch(output + errors, /give web back|If the old one can read/);
   assert.match(errors, /the command has not succeeded on b, and may have changed/);

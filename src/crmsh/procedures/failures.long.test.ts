@@ -117,21 +117,21 @@ test('the property of a procedure that restarts all nodes shows it as unfinished
   assert.deepEqual(site.listShown(), ['"crm sbd purge" is unfinished']);
 });
 
-test('a roll with another command names the hosts that it skips', async () => {
+test('a continued roll with another command names the hosts that it skips', async () => {
   const site = new ProcedureSite();
   site.host('b').exitStatus = 7;
   await expect(site, 'cluster roll patch', 2);
-  assert.doesNotMatch(await expect(site, 'cluster roll patch', 2), /skips/);
+  assert.doesNotMatch(await expect(site, 'cluster roll patch --continue', 2), /command skips/);
   site.host('b').exitStatus = 0;
-  await expect(site, 'cluster roll --reboot other', 0, /skips a, .* -N a /);
+  await expect(site, 'cluster roll --reboot other --continue', 0, /skips a, .* -N a /);
 });
 
-test('a roll that is interrupted after its command does not run it again', async () => {
+test('a roll that is interrupted after its command does not run it again with --continue', async () => {
   const site = new ProcedureSite();
   site.onLine = interruptAt(/patched/);
   await expect(site, 'cluster roll patch -N b', 130, /b stays in standby/);
-  await expect(site, 'cluster roll other --plan', 0, /skips b,/);
-  await expect(site, 'cluster roll patch', 0);
+  await expect(site, 'cluster roll other --continue --plan', 0, /skips b,/);
+  await expect(site, 'cluster roll patch --continue', 0);
   assert.deepEqual(site.log, ['command b', 'start-cluster b']);
 });
 

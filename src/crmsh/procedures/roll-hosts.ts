@@ -23,6 +23,13 @@ export const identifyWork = ({
   readonly reboots: boolean;
 }): string => createHash('sha256').update(`${reboots} ${command}`).digest('hex').slice(0, 4);
 
+interface Command {
+  readonly command: string | undefined;
+  readonly timeoutMs: number;
+  /** The command cannot start these, unless they are active on the host. */
+  readonly units?: readonly string[];
+}
+
 export class RollHosts {
   readonly #session: Session;
   readonly all: readonly ClusterHost[];
@@ -79,10 +86,14 @@ export class RollHosts {
   /** Runs the command of the administrator. */
   async runCommand(
     node: string,
-    { command = '', timeoutMs }: { readonly command: string | undefined; readonly timeoutMs: number },
+    { command = '', timeoutMs, units = [] }: Command,
     print: (line: string) => void,
   ): Promise<ActionResult> {
-    const { status, output, errors } = await this.run(node, { kind: 'command', command }, timeoutMs / 1000);
+    const { status, output, errors } = await this.run(
+      node,
+      { kind: 'command', command, units },
+      timeoutMs / 1000,
+    );
     for (const line of `${output}${errors}`.split('\n').filter(Boolean)) print(line);
     if (status === 0) return OK;
 

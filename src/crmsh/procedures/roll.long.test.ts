@@ -75,7 +75,7 @@ test('without stickiness, services wait for the end of the roll, and go to finis
   assert.deepEqual(moves.toSorted(), [1, 1, 1, 1, 2, 2]);
 });
 
-test('a failed command stops the roll, and the repetition continues with that node', async context => {
+test('a failed command stops the roll, and the repetition begins again with that node', async context => {
   const { crm, hosts, readConfiguration } = createHosts(context);
   hosts.failing = 'c';
   const { status, errors } = await crm('cluster roll patch');
@@ -89,7 +89,7 @@ test('a failed command stops the roll, and the repetition continues with that no
   assert.match((await crm('cluster roll patch -N a')).errors, /a roll of b, c, a is unfinished/);
   hosts.failing = '';
   assert.equal((await crm('cluster roll patch')).status, 0);
-  assert.deepEqual(hosts.log, ['command b', 'command c', 'command c', 'command a']);
+  assert.deepEqual(hosts.log, ['command b', 'command c', 'command c', 'command b', 'command a']);
   assert.equal((await crm('cluster roll --wait')).status, 0);
 });
 
@@ -103,7 +103,7 @@ test('the next node waits for the replica of the last one, and a failure stops t
     /wait for db \(2 of 3 instances that can be promoted\)/,
   );
   bench.onLine = line => line.includes('waiting for db') && cluster.failing.add('web');
-  assert.match((await crm('cluster roll patch')).errors, /the monitor of web has failed on a/);
+  assert.match((await crm('cluster roll patch --continue')).errors, /the monitor of web has failed on a/);
   assert.deepEqual(hosts.log, ['command b']);
   assert.equal((await crm('cluster roll --abort')).status, 0);
   assert.doesNotMatch(bench.readConfiguration(), /cli-/);
@@ -113,7 +113,7 @@ test('after an interruption, a kill and the reboot of its own host, each host ha
   const bench = createHosts(context);
   const { crm, cluster, hosts } = bench;
   const before = bench.readConfiguration();
-  const line = 'cluster roll --reboot patch';
+  const line = 'cluster roll --reboot patch --continue';
   bench.onLine = interruptAt(/the boot of b/);
   assert.equal((await crm(line)).status, 130);
   bench.onLine = killAt(/the boot of c/);
@@ -152,12 +152,24 @@ test('a roll does not begin if a later node has the last copy of a service, and 
     assert.equal((await crm(`cluster roll ${words}`)).status, 1, words);
 });
 
+test('a repeated roll without a drained node begins with the changed ones, and takes all hosts without -N', async context => {
+  const bench = createHosts(context);
+  bench.onLine = interruptAt(/^a \(2 of 2\)/);
+  assert.equal((await bench.crm('cluster roll patch -N a,c')).status, 130);
+  bench.onLine = () => undefined;
+  assert.equal((await bench.crm('cluster roll patch')).status, 0);
+  assert.deepEqual(bench.hosts.log, ['command c', 'command c', 'command a', 'command b']);
+});
+
 test('a continued roll drains no further node while a replica is not ready', async context => {
   const bench = createHosts(context);
   bench.onLine = interruptAt(/^c \(2 of 3\)/);
   assert.equal((await bench.crm('cluster roll patch')).status, 130);
   bench.onLine = () => undefined;
   bench.cluster.configure('node 2: b attributes master-store=-1');
-  assert.match((await bench.crm('cluster roll patch --timeout 5s')).errors, /wait for db \(2 of 3/);
+  assert.match(
+    (await bench.crm('cluster roll patch --continue --timeout 5s')).errors,
+    /wait for db \(2 of 3/,
+  );
   assert.deepEqual(bench.hosts.log, ['command b']);
 });

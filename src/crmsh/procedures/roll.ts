@@ -36,11 +36,13 @@ import {
   describePartialChange,
   findPartlyChangedNode,
   listChangedNodes,
+  listPassedNodes,
   type Progress,
   readProgress,
   writeProgress,
 } from '../../planning/procedures/roll-progress.ts';
-import type { RollGoal, RollOptions } from '../../planning/procedures/roll-steps.ts';
+import { beginRollAgain } from '../../planning/procedures/roll-restart.ts';
+import type { RollGoal } from '../../planning/procedures/roll-steps.ts';
 import { ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
 import {
   MAY_STOP_OPTION,
@@ -68,6 +70,7 @@ const OPTIONS = {
   node: { type: 'string', short: 'N', multiple: true },
   wait: { type: 'boolean' },
   abort: { type: 'boolean' },
+  continue: { type: 'boolean' },
   from: { type: 'string' },
 } as const;
 
@@ -125,11 +128,12 @@ const describePlace = ({ nodes, position, step }: Progress): string =>
 interface Start {
   readonly nodes: readonly string[] | undefined;
   readonly plan?: boolean;
+  readonly continue?: boolean;
   readonly from?: string;
 }
 
 async function startRoll(context: RollContext, start: Start): Promise<boolean> {
-  const { session, client, options } = context;
+  const { session, client } = context;
   const input = await client.readInput();
   const saved = readProgress(input.cib);
   const names = start.nodes && [...new Set(start.nodes.map(name => resolveNodeNameInCib(input.cib, name)))];
@@ -139,14 +143,12 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
     return session.error(`${describeRunner(saved)}; "crm cluster roll --wait" follows it`);
   if (saved !== undefined && names !== undefined && `${names.toSorted()}` !== `${saved.nodes.toSorted()}`)
     return session.error(
-      `a roll of ${saved.nodes.join(', ')} is unfinished; continue it without -N, or give it up with --abort`,
+      `a roll of ${saved.nodes.join(', ')} is unfinished; repeat it without -N, or give it up with --abort`,
     );
   const progress = saved
-    ? adoptProgress(saved, options, start)
+    ? adoptProgress(context, input, saved, start)
     : session.accept(await createProgress(context, input, names));
   if (progress === undefined) return false;
-  if (saved !== undefined)
-    session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
   warnOfSkippedNodes(session, progress);
   if (start.from === undefined || start.plan) {
     const plan = await createRollPlan(context, input, progress);
@@ -189,11 +191,25 @@ async function awaitSlots(
 
 const listFindings = ({ turns }: RollPlan) => turns.flatMap(({ findings }) => findings);
 
+const listMembers = ({ hosts }: RollContext, { cib }: ScheduleInput): readonly string[] =>
+  hosts.all.map(({ name }) => resolveNodeNameInCib(cib, name));
+
 /** The command may be a corrected one, or that of a colleague who does not know of the roll. 0.3.0 has saved no digest. */
-function adoptProgress(saved: Progress, options: RollOptions, { from }: Start): Progress {
+function adoptProgress(context: RollContext, input: ScheduleInput, saved: Progress, start: Start): Progress {
+  const { session, hosts, options } = context;
   const work = identifyWork(options);
-  if (from !== undefined || work === saved.work) return { ...saved, work };
-  return { ...saved, work, skippedNodes: listChangedNodes(saved) };
+  if (start.from !== undefined || start.continue) {
+    session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
+    const isSameWork = start.from !== undefined || work === saved.work;
+    return isSameWork ? { ...saved, work } : { ...saved, work, skippedNodes: listPassedNodes(saved) };
+  }
+
+  const status = readClusterStatus(input);
+  const nodes = start.nodes ? saved.nodes : orderNodes(status, listMembers(context, input), hosts.localNode);
+  const hadCommand = saved.work !== identifyWork({ command: undefined, reboots: true });
+  const progress = beginRollAgain(status, saved, { nodes, hadCommand });
+  session.writeLine(`A roll is unfinished, and begins again: ${progress.nodes.join(', ')}`);
+  return { ...progress, work };
 }
 
 function warnOfSkippedNodes(session: Session, { skippedNodes = [] }: Progress): void {
@@ -216,7 +232,7 @@ async function carryOut(
     ...options,
     ...origin,
     first: { ...progress, runner },
-    members: hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name)),
+    members: listMembers(context, input),
     knownFailures: listFailureKeys(readClusterStatus(input)),
   };
   const result = await markProcedure(session, client, ROLL_COMMAND, marked =>
@@ -239,12 +255,13 @@ async function carryOut(
 
 /** Fails with the reasons why no roll can begin. */
 async function createProgress(
-  { client, hosts, options }: RollContext,
+  context: RollContext,
   input: ScheduleInput,
   names: readonly string[] | undefined,
 ): Promise<Progress | Failure> {
+  const { client, hosts, options } = context;
   const status = readClusterStatus(input);
-  const members: readonly string[] = hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name));
+  const members = listMembers(context, input);
   const nodes = names ?? members;
   const problems = nodes
     .filter(name => !members.includes(name))

@@ -21,13 +21,13 @@ test('no start is announced that a probe can make needless', () => {
   assert.equal(describe(['n1 shop stop']), 'start shop on n1');
 });
 
-test('the downtime of a switchover omits an absence that has ended before its move', async context => {
+test('a switchover neither waits for the move of another service, nor prints its downtime', async context => {
   const { crm, cluster } = createProcedureBench(context, SERVICES);
   cluster.durationsMs.set('web start', 8000);
   await crm('configure location away web inf: b');
   assert.match(
     (await crm('resource switchover db')).output,
-    /start web on b.*Downtime:(?:\n {2}(?:address|store): [^\n]*){2}\n$/s,
+    /^(?!.*web).*Downtime:(?:\n {2}(?:address|store): [^\n]*){2}\n$/s,
   );
 });
 

@@ -11,6 +11,7 @@ import {
 import { findSystemError } from '../../core/model/system-errors.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { hasSecrets } from '../../system/secrets/secret-store.ts';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 import { findAgent, readProgram, readSecrets } from './agent-files.ts';
 import type { AgentLog } from './agent-log.ts';
 import { AgentOutputs } from './agent-outputs.ts';
@@ -40,7 +41,6 @@ import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
 import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
 import { ServerLogs } from './server-logs.ts';
 import { rejectOnAbort, Systemd } from './systemd.ts';
-import { toUnitName } from './systemd-unit.ts';
 import { checkNode, reloadUnit } from './unit-tasks.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;

@@ -2,7 +2,7 @@
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { AgentReference, SpawnFailure } from '../../core/daemons/contract.ts';
-import { toUnitName } from './systemd-unit.ts';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 
 export interface AgentFolders {
   /** `OCF_ROOT`, which contains `resource.d/PROVIDER/TYPE`. */

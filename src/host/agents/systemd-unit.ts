@@ -7,12 +7,6 @@ import { Refusal, type SystemdConnection } from './systemd-connection.ts';
 
 const OVERRIDE_NAME = '50-pacemaker.conf';
 
-/** As in Pacemaker, other endings are part of the name of a service, and a template gets the instance `pacemaker`. */
-export function toUnitName(agent: string): string {
-  const [, stem, ending] = /^(.*)\.(service|socket|mount|timer|path)$/.exec(agent) ?? [];
-  return stem === undefined ? `${agent}.service` : `${stem.replace(/@$/, '@pacemaker')}.${ending}`;
-}
-
 export interface UnitState {
   readonly description: string;
   readonly activeState: string;

@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Message, sessionBus, Variant } from '@jellybrick/dbus-next';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 import { Systemd } from './systemd.ts';
 import { START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
-import { toUnitName, writeOverride } from './systemd-unit.ts';
+import { writeOverride } from './systemd-unit.ts';
 
 const skip = spawnSync('dbus-daemon', ['--version']).status === 0 ? false : 'dbus-daemon is not installed';
 

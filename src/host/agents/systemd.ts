@@ -15,6 +15,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { refuseTask, type TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { SHORT_RUN_MS, type UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeCause, findFailedRequirement } from './systemd-cause.ts';
 import { describeStopFailure } from './systemd-commands.ts';
@@ -26,7 +27,6 @@ import {
   isRunning,
   isSettled,
   removeOverride,
-  toUnitName,
   Unit,
   type UnitState,
   writeOverride,

@@ -39,6 +39,9 @@ export const listBannedServices = (cib: XmlElement): readonly string[] =>
     .filter(hold => attribute(hold, 'score') === '-INFINITY' && attribute(hold, 'role') === undefined)
     .flatMap(hold => attribute(hold, 'rsc') ?? []);
 
+export const hasDataBans = (cib: XmlElement): boolean =>
+  listKeptHolds(cib).some(hold => idOf(hold) === formatBanId(attribute(hold, 'rsc') ?? ''));
+
 export interface Rollout {
   readonly status: ClusterStatus;
   /** The hosts on which the command has run. */
@@ -59,12 +62,17 @@ function isStorage(status: ClusterStatus, part: ResourceStatus): boolean {
   });
 }
 
+export const hasPrimary = ({ clone, bundle }: ResourceStatus): boolean =>
+  ((clone ?? bundle)?.promotedMax ?? 0) > 0;
+
+export const holdsData = (status: ClusterStatus, top: ResourceStatus): boolean =>
+  hasPrimary(top) || listPrimitives(top).some(part => isStorage(status, part));
+
 /** The services with data, and those that a constraint connects to them: an application also migrates the tables of its database. */
 export function listServicesWithData(status: ClusterStatus): readonly Service[] {
-  const holdsData = (top: ResourceStatus): boolean =>
-    ((top.clone ?? top.bundle)?.promotedMax ?? 0) > 0 ||
-    listPrimitives(top).some(part => isStorage(status, part));
-  const families = new Set(status.resources.filter(holdsData).map(({ id }) => findFamily(status, id)));
+  const families = new Set(
+    status.resources.filter(top => holdsData(status, top)).map(({ id }) => findFamily(status, id)),
+  );
   return listServices(status).filter(({ id }) => families.has(findFamily(status, id)));
 }
 

@@ -37,6 +37,7 @@ import {
 import { act, type Decision, done, type Past, stop, waitFor } from './decision.ts';
 import { replaceLocations } from './holds.ts';
 import { findTrouble } from './outlook.ts';
+import { findScope } from './scope.ts';
 
 export type RestoreAction =
   | { readonly kind: 'ban' | 'release'; readonly request: Write['request'] }
@@ -58,7 +59,7 @@ export function decideRestore(
 ): Decision<RestoreAction> {
   const { id, node, step } = goal;
   const { status, copies } = facts;
-  const trouble = findTrouble(status, goal.knownFailures);
+  const trouble = findTrouble(status, goal.knownFailures, findScope(status, [id]));
   if (trouble !== undefined) return stop(trouble);
   if (status.dc === undefined) return waitFor('the election of a DC');
   const clone = status.resourceById.get(id);

@@ -14,6 +14,7 @@ import { isConfined } from '../../core/status/fenced-failures.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { listServices, type Service } from './copies.ts';
+import { type Scope, WHOLE_CLUSTER } from './scope.ts';
 import { identifyNotServing } from './serving.ts';
 
 export interface Outlook {
@@ -32,7 +33,7 @@ export const findNodeOf = (services: readonly Service[], id: string): string | u
   services.find(service => service.id === id)?.node;
 
 /** What the cluster has yet to do, in words. Nothing if it is idle. A started service counts only after its first monitor. */
-export function describeActivity(present: Schedule): string | undefined {
+export function describeActivity(present: Schedule, isInScope: Scope = WHOLE_CLUSTER): string | undefined {
   const { status } = present;
   if (status.dc === undefined) return 'the election of a DC';
   // A host on which only Corosync runs is pending, too, and can stay so.
@@ -42,12 +43,12 @@ export function describeActivity(present: Schedule): string | undefined {
   );
   if (joining !== undefined) return `the join of ${joining.name}`;
   const running = [...status.resourceById.values()].flatMap(part =>
-    part.pendingAction === undefined || !isAwaited(present, part.id)
+    part.pendingAction === undefined || !isInScope(part.id) || !isAwaited(present, part.id)
       ? []
       : { operation: part.pendingAction, resource: getDisplayId(part), node: part.pendingNode?.name },
   );
   const planned = listPlannedActions(present)
-    .filter(({ resource }) => isAwaited(present, resource))
+    .filter(({ resource }) => (resource === '' || isInScope(resource)) && isAwaited(present, resource))
     .toSorted((left, right) => left.startMs - right.startMs);
   const actions = [...running, ...planned];
   if (actions.length === 0) return undefined;
@@ -90,8 +91,12 @@ export function describeFailedOperation({ resource, node, record }: FailedOperat
 }
 
 /** A failure that is not among the known ones, or a lost node or quorum. */
-export function findTrouble(status: ClusterStatus, knownFailures: readonly string[]): string | undefined {
-  const [failure] = listNewFailures(status, knownFailures);
+export function findTrouble(
+  status: ClusterStatus,
+  knownFailures: readonly string[],
+  isInScope: Scope = WHOLE_CLUSTER,
+): string | undefined {
+  const failure = listNewFailures(status, knownFailures).find(({ resource }) => isInScope(resource));
   if (failure !== undefined) return describeFailedOperation(failure);
   // The status of a new DC is incomplete.
   if (status.dc === undefined) return undefined;

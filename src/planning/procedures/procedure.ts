@@ -3,6 +3,7 @@
  * repetition replaces. So a procedure that was killed needs no record of its progress.
  */
 
+import { listPrimitiveIds } from '../../core/health/ties.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -21,6 +22,7 @@ import { replaceLocations } from './holds.ts';
 import { isAwaitedSlot, requireAdmission, selectObstacles } from './move-findings.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
+import { findScope, type Scope, WHOLE_CLUSTER } from './scope.ts';
 import { warnAboutArrivals } from './serving.ts';
 import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
@@ -56,14 +58,38 @@ export interface MoveQuestion extends MoveGoal {
   readonly past: Past<MoveAction>;
 }
 
+function findMoveScope(
+  status: ClusterStatus,
+  request: ProcedureRequest,
+  procedure: Procedure | undefined,
+): Scope {
+  const arrivals = (procedure?.stages ?? []).flatMap(stage => stage.arrivals.map(({ id }) => id));
+  if (request.kind === 'switchover') return findScope(status, [request.resource, ...arrivals]);
+  // A roll changes the host of each service.
+  if (request.finishedNodes !== undefined) return WHOLE_CLUSTER;
+
+  const evicted = [...(procedure?.services ?? []), ...listServices(status)].filter(({ copies }) =>
+    copies.some(({ node }) => node === request.node),
+  );
+  const isInScope = findScope(status, [...evicted.map(({ id }) => id), ...arrivals]);
+  // A fence device is no service, and the node must be empty of it, too.
+  const onNode = status.nodeByName.get(request.node)?.activeResources.map(({ id }) => id) ?? [];
+  return resource => onNode.includes(resource) || isInScope(resource);
+}
+
 export function decideMove(input: ScheduleInput, question: MoveQuestion): Decision<MoveAction> {
   const { request, past } = question;
   const procedure = past.attempts.findLast(({ action }) => action.procedure)?.action.procedure;
   if (procedure !== undefined && past.trouble !== undefined) return giveMoveBack(input, procedure, question);
   const present = schedule(input);
-  const trouble = findTrouble(present.status, procedure?.knownFailures ?? listFailureKeys(present.status));
+  const scope = findMoveScope(present.status, request, procedure);
+  const trouble = findTrouble(
+    present.status,
+    procedure?.knownFailures ?? listFailureKeys(present.status),
+    scope,
+  );
   if (trouble !== undefined) return stop(trouble);
-  const activity = describeActivity(present);
+  const activity = describeActivity(present, scope);
   if (activity !== undefined) return waitFor(activity);
   const begun = procedure ? { procedure } : beginProcedure(input, present, request);
   return 'refusals' in begun
@@ -79,7 +105,9 @@ function decideWhenIdle(
 ): Decision<MoveAction> {
   const { status } = present;
   const { request, stages, position, prefix } = procedure;
-  const misses = listMisses(status, procedure);
+  const scope = findMoveScope(status, request, procedure);
+  const services = procedure.services.filter(({ copies }) => copies.some(({ resource }) => scope(resource)));
+  const misses = listMisses(status, { ...procedure, services });
   if (misses.length > 0) return stop(...misses);
   const stage = stages[position];
   if (stage !== undefined) {
@@ -104,7 +132,7 @@ function decideWhenIdle(
   // A roll watches its finished nodes itself, and for longer.
   const finishedNodes = (request.kind === 'drain' && request.finishedNodes) || [];
   const arrivals = listArrivals(status, procedure.services).filter(
-    ({ node }) => !finishedNodes.includes(node),
+    ({ node, service }) => !finishedNodes.includes(node) && listPrimitiveIds(status, service).some(scope),
   );
   return (
     requireWatch({ input, present, past }, arrivals, watchMs) ?? decideEnd(input, status, procedure, past)

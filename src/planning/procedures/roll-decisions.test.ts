@@ -81,7 +81,7 @@ test('a roll that stops keeps the record of a reboot that an earlier process has
     const { request } = continueRoll({ step: 'reboot', boot: 'old', goal }, giveRollBack).action;
     return !/"delete"[^}]*boot/.test(JSON.stringify(request));
   };
-  const saved = { boot: 'old', position: 1 };
+  const saved = { nodes: ['a', 'b'], boot: 'old', position: 1 };
   assert.equal(keepsBoot({ saved }), true);
   assert.equal(keepsBoot({ saved, isHandover: true }), false);
   assert.equal(keepsBoot({ saved: { ...saved, position: 0 } }), false);

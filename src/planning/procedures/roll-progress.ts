@@ -26,6 +26,8 @@ const PROGRESS = record(
     work: optional(TEXT),
     /** The nodes that were finished with another command. */
     skippedNodes: optional(list(TEXT)),
+    /** The nodes that a command had changed before the roll began again. */
+    earlierNodes: optional(list(TEXT)),
     /** Why it has stopped. */
     trouble: optional(TEXT),
   },
@@ -33,9 +35,13 @@ const PROGRESS = record(
 );
 export type Progress = TypeOf<typeof PROGRESS>;
 
-/** The nodes on which the command has run to its end. */
-export const listChangedNodes = ({ nodes, position, step }: Progress): readonly string[] =>
+/** The nodes on which the command has run to its end since the last begin. */
+export const listPassedNodes = ({ nodes, position, step }: Progress): readonly string[] =>
   nodes.slice(0, position + Number(step === 'reboot' || step === 'join'));
+
+export const listChangedNodes = (progress: Progress): readonly string[] => [
+  ...new Set([...(progress.earlierNodes ?? []), ...listPassedNodes(progress)]),
+];
 
 /** The node on which the command may have begun, and has not succeeded. */
 export const findPartlyChangedNode = ({ nodes, position, step }: Progress): string | undefined =>

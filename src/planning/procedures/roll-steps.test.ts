@@ -78,7 +78,7 @@ for (const [situation, setting, expected] of [
   ['a colleague has begun the standby before the drain', { step: 'drain', attempts: ['write'] }, /^write/],
   [
     'an earlier process has begun it',
-    { step: 'drain', attempts: ['write'], goal: { saved: { position: 1 } } },
+    { step: 'drain', attempts: ['write'], goal: { saved: { nodes: ['a', 'b'], position: 1 } } },
     /^drain b/,
   ],
   ['the node is empty', COMMAND, /^command b/],
@@ -125,7 +125,11 @@ for (const [situation, setting, expected] of [
   ['the reboot is refused', { ...REBOOT, attempts: ['reboot failed'] }, /^stop: reboot failed/],
   [
     'a repeated reboot is refused',
-    { ...REBOOT, attempts: ['reboot failed'], goal: { saved: { boot: 'old', position: 1 } } },
+    {
+      ...REBOOT,
+      attempts: ['reboot failed'],
+      goal: { saved: { nodes: ['a', 'b'], boot: 'old', position: 1 } },
+    },
     /^wait: the boot/,
   ],
   ['it must reboot its own host', LOCAL, /^hand-over a/],

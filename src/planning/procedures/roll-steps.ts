@@ -3,6 +3,7 @@
  * Only the process that the progress names as the runner acts.
  */
 
+import { formatRepetitionAdvice, ROLL_COMMAND } from '../../core/cib/procedure-records.ts';
 import { judgeServices } from '../../core/health/service-states.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -173,7 +174,12 @@ function requireProof(turn: Turn): Next | undefined {
   const { present, progress, goal } = turn;
   // The last runner has watched them just before the handover.
   if (goal.watchMs === 0 || (goal.isHandover && goal.saved?.position === progress.position)) return undefined;
-  const finishedNodes = progress.nodes.slice(0, progress.position);
+  // The changed hosts of a roll that has begun again can have a bad release, and this host the last good one.
+  const { earlierNodes = [] } = progress;
+  const finishedNodes = [
+    ...progress.nodes.slice(0, progress.position),
+    ...(earlierNodes.includes(turn.node) ? [] : earlierNodes),
+  ];
   const runs = listRuns(present.status).filter(({ node }) => finishedNodes.includes(node));
   const states = judgeServices(present.status);
   const unstable = runs.find(({ service }) => states.get(service)?.state === 'unstable');
@@ -195,10 +201,14 @@ function requireSpareHost({ present, progress, node, keepsQuorum, boot }: Turn):
   return boot ? undefined : stop(`${node} does not answer over ssh`);
 }
 
+/** Whether an earlier process has stopped at this node. A roll that has begun again has another order. */
+const isResumedTurn = ({ saved, first }: RollGoal, { nodes, position }: Progress): boolean =>
+  position === first.position && saved !== undefined && saved.nodes[saved.position] === nodes[position];
+
 /** If not, a standby of the node is the choice of an administrator. */
 const mayBeDrained = (turn: Pick<Turn, 'goal' | 'past' | 'progress' | 'node'>): boolean =>
   turn.progress.step !== 'drain' ||
-  turn.goal.saved?.position === turn.progress.position ||
+  isResumedTurn(turn.goal, turn.progress) ||
   findResult(turn, 'drain') !== undefined;
 
 function decideDrain(turn: Turn): Next {
@@ -242,8 +252,8 @@ function decideCommand(turn: Turn): Next {
 }
 
 /** An earlier process may have requested the reboot. systemd refuses a second request during the shutdown. */
-const mayBeRequested = ({ saved, isHandover }: RollGoal, { position }: Progress): boolean =>
-  saved?.boot !== undefined && saved.position === position && !isHandover;
+const mayBeRequested = (goal: RollGoal, progress: Progress): boolean =>
+  goal.saved?.boot !== undefined && isResumedTurn(goal, progress) && !goal.isHandover;
 
 function decideReboot(turn: Turn): Next {
   const { progress, goal, node, boot } = turn;
@@ -254,7 +264,7 @@ function decideReboot(turn: Turn): Next {
   const isLocal = node === goal.first.runner.node;
   if (result?.kind === 'failed' && (isLocal || !mayBeRequested(goal, progress))) return stop(...result.lines);
   if (result?.kind === 'ok' && isLocal)
-    return done('No other host can continue the roll: repeat the command after the reboot.');
+    return done('No other host can continue the roll: after the reboot, repeat the command with --continue.');
   // No trouble ends this wait: the host may be the only one that can run a service that has failed meanwhile.
   if (result !== undefined || !boot) return waitFor(`the boot of ${node}`);
   // The reboot can close the connection before the command has ended.
@@ -316,7 +326,7 @@ function decideEnd(turn: Turn): Next {
   );
 }
 
-export const ROLL_ADVICE = 'The same command continues it; "crm cluster roll --abort" gives it up';
+export const ROLL_ADVICE = formatRepetitionAdvice(ROLL_COMMAND);
 
 /** Saves the place of the stop, so that a repetition neither runs a finished command again nor expects a reboot in vain. */
 export function giveRollBack({ input }: RollFacts, goal: RollGoal, past: Past<RollAction>): Next {
@@ -368,13 +378,14 @@ function readRollout(
   { command, knownFailures }: RollGoal,
   progress: Progress,
 ): Rollout {
-  const { nodes, position, skippedNodes = [] } = progress;
+  const { nodes, position, skippedNodes = [], earlierNodes = [] } = progress;
+  const node = nodes[position];
   const changed = listChangedNodes(progress);
   return {
     status: readClusterStatus(input),
     // A reboot alone installs no release.
-    changedNodes: command === undefined ? skippedNodes : changed,
-    oldNode: changed.length > position ? undefined : nodes[position],
+    changedNodes: command === undefined ? [...new Set([...earlierNodes, ...skippedNodes])] : changed,
+    oldNode: changed.includes(node ?? '') ? undefined : node,
     knownFailures,
   };
 }

@@ -4,7 +4,8 @@ import { attribute, walk } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { findSystemdAddress, SystemdConnection } from '../../host/agents/systemd-connection.ts';
 import { listUnitSecrets, readAssignments } from '../../host/agents/systemd-secrets.ts';
-import { toUnitName, Unit } from '../../host/agents/systemd-unit.ts';
+import { Unit } from '../../host/agents/systemd-unit.ts';
+import { toUnitName } from '../../system/systemd/unit-name.ts';
 
 const TIMEOUT_MS = 20_000;
 

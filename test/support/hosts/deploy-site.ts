@@ -26,6 +26,8 @@ export class DeploySite extends ProcedureSite {
   readonly running = new Map<string, string>();
   /** As in `2 on a`, whenever the address meets another release or another host. */
   readonly served: string[] = [];
+  /** The release that `install shipped` puts: a pipeline changes the input of the same command. */
+  shipped = '2';
   /** The newest release that has opened the data. */
   #newest = 1;
   readonly #kind: ServiceKind;
@@ -70,7 +72,7 @@ export class DeploySite extends ProcedureSite {
     if (operation.kind !== 'command') return super.askCluster(operation, host);
 
     if (host.exitStatus !== 0) return { status: host.exitStatus, output: '', errors: '' };
-    this.installed.set(host.name, operation.command.replace('install ', ''));
+    this.installed.set(host.name, operation.command.replace('install ', '').replace('shipped', this.shipped));
     return '';
   }
 

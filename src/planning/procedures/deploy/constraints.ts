@@ -20,6 +20,8 @@ export const listHolds = (cib: XmlElement, service: string): readonly XmlElement
 export interface Placement {
   readonly banned: readonly string[];
   readonly preferred?: string | undefined;
+  /** The service prefers these to all other hosts, on which it still runs if it must. */
+  readonly favoured?: readonly string[];
 }
 
 export function readPlacement(cib: XmlElement, service: string): Placement {
@@ -27,16 +29,25 @@ export function readPlacement(cib: XmlElement, service: string): Placement {
     listHolds(cib, service).flatMap(
       hold => (attribute(hold, 'score') === score && attribute(hold, 'node')) || [],
     );
-  return { banned: listNodes('-INFINITY'), preferred: listNodes('INFINITY')[0] };
+  return {
+    banned: listNodes('-INFINITY'),
+    preferred: listNodes('INFINITY')[0],
+    favoured: listNodes(`${SERVING_HOST_SCORE}`),
+  };
 }
 
-export function place(cib: XmlElement, service: string, { banned, preferred }: Placement): XmlElement {
+export function place(
+  cib: XmlElement,
+  service: string,
+  { banned, preferred, favoured = [] }: Placement,
+): XmlElement {
   const createHold = (kind: string, node: string, score: string): XmlElement =>
     element('rsc_location', { id: `${formatDeployHoldPrefix(service)}${kind}`, rsc: service, node, score });
 
   return replaceHolds(cib, service, [
     ...[...new Set(banned)].map((node, i) => createHold(`off-${i + 1}`, node, '-INFINITY')),
     ...(preferred === undefined ? [] : [createHold('on', preferred, 'INFINITY')]),
+    ...favoured.map((node, i) => createHold(`on-${i + 1}`, node, `${SERVING_HOST_SCORE}`)),
   ]);
 }
 

@@ -1,7 +1,7 @@
 /** A deployment has stopped, or is given up. The rules for going back are those of a roll: see `../bad-release.ts`. */
 
 import { isExpectedFailure } from '../../../core/base/failure.ts';
-import { formatDeployCommand } from '../../../core/cib/procedure-records.ts';
+import { formatDeployCommand, formatRepetitionAdvice } from '../../../core/cib/procedure-records.ts';
 import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../../core/xml/element.ts';
@@ -11,13 +11,13 @@ import type { Census } from '../census.ts';
 import { done, type Past } from '../decision.ts';
 import { avoidHosts, listHolds, place, readPlacement, replaceHolds } from './constraints.ts';
 import { beginAgain, readDeployment, writeDeployment } from './progress.ts';
-import { admitRelease, foreseeNode } from './single.ts';
+import { admitRelease, foreseeNode, liftBans, steerService } from './single.ts';
 import { isRunner } from './steps.ts';
 import { readSubject } from './subject.ts';
 import { type DeployAction, type DeployGoal, findReleaseFault, type Next, save, type Turn } from './turn.ts';
 
 export const formatDeployAdvice = (service: string): string =>
-  `The same command continues it, and another one begins again on all hosts; "${formatDeployCommand(service)} --abort" gives it up`;
+  formatRepetitionAdvice(formatDeployCommand(service));
 
 /** `census` has only the service and its addresses. */
 export function giveDeploymentBack(
@@ -36,6 +36,7 @@ export function giveDeploymentBack(
   const turn = { input, present, goal, past, progress, subject, node: progress.node ?? '' };
   if (progress.runner !== undefined) return recordStop(turn);
   return (
+    liftBans(turn) ??
     reviveService(turn) ??
     decideAftermath(
       input,
@@ -68,32 +69,32 @@ function recordStop(turn: Turn): Next {
 }
 
 /** Takes the clients back to the old release, unless the new one may have migrated their data. */
-function withdrawRelease({ input, subject, progress }: Turn): {
+function withdrawRelease(turn: Turn): {
   readonly cib?: XmlElement;
   readonly text?: string | undefined;
 } {
+  const { input, subject, progress } = turn;
   if (subject.kind === 'stateless') return { cib: avoidHosts(input, subject, progress.touched) };
   if (subject.hasData) return {};
 
-  const cib = place(input.cib, subject.id, { banned: progress.touched });
-  const node = foreseeNode(input, subject, cib);
+  // A repetition has touched the last good host, too, if its command has failed there.
+  const findNodeWithout = (banned: readonly string[]) =>
+    foreseeNode(input, subject, place(input.cib, subject.id, { banned }));
+  const node = findNodeWithout(progress.touched) ?? findNodeWithout(progress.finished);
   if (node === undefined) return {};
   return {
-    cib,
+    cib: steerService(turn, progress.touched, node),
     text: node === foreseeNode(input, subject) ? undefined : `give ${subject.id} back to ${node}`,
   };
 }
 
 /** The host of the service has failed, and the bans keep it from all others. */
 function reviveService(turn: Turn): Next | undefined {
-  const { input, subject, node } = turn;
-  if (subject.kind !== 'single' || foreseeNode(input, subject) !== undefined) return undefined;
+  const { input, subject } = turn;
+  if (!subject.hasData || foreseeNode(input, subject) !== undefined) return undefined;
 
-  // A service with data goes only forward, to the finished hosts. No service starts beside a command that may still run.
-  const mayRunCommand = findCommandResult(turn)?.kind === 'unknown';
-  const cib = subject.hasData
-    ? admitRelease(turn)
-    : place(input.cib, subject.id, { banned: mayRunCommand ? [node] : [] });
+  // A service with data goes only forward, to the finished hosts.
+  const cib = admitRelease(turn);
   const target = foreseeNode(input, subject, cib);
   return target === undefined
     ? undefined

@@ -63,7 +63,7 @@ export const writeDeployment = (
 export const listUnfinished = ({ nodes, finished }: Deployment): readonly string[] =>
   nodes.filter(node => !finished.includes(node));
 
-/** After a bad release, or with another command, each host needs the command again. */
+/** After a bad release, and for each repetition without `--continue`: the same command can have another input. */
 export function beginAgain({ node, oldRuns, ...progress }: Deployment): Deployment {
   return { ...progress, finished: [], step: 'choose', isProven: false };
 }

@@ -1,7 +1,8 @@
 /**
  * The steps of a deployment whose service has one copy. Invariants:
  *
- * 1. The service is banned from a spare host while the command may run there.
+ * 1. A service with data is banned from a spare host while the command may run there. One without data only prefers the other hosts:
+ *    after the loss of its host, a ban would keep it down beside a good spare.
  * 2. A service with data may run only on hosts with one and the same release: before the switchover on those with the old one, and
  *    afterwards on those with the new one. One write changes sides. Otherwise two failovers could give the old release the migrated data.
  */
@@ -9,12 +10,13 @@
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
+import { writeChange } from '../aftermath.ts';
 import { findService } from '../copies.ts';
 import { stop } from '../decision.ts';
 import { findNodeOf, lookAhead } from '../outlook.ts';
 import { beginSwitchover } from '../switchover.ts';
 import { place, readPlacement } from './constraints.ts';
-import { listUnfinished } from './progress.ts';
+import { type Deployment, listUnfinished } from './progress.ts';
 import { findDisturbance, isAbsent, isPartOf, type Subject } from './subject.ts';
 import {
   addNode,
@@ -67,14 +69,56 @@ export function findSingleObstacle(
   return findDisturbance(input, subject, place(input.cib, subject.id, { banned: [], preferred: target }));
 }
 
-/** The constraints with which the new release takes over. */
-export function admitRelease({ input, subject, progress }: Turn, preferred?: string): XmlElement {
-  const unfinished = listUnfinished(progress);
-  // Without data, the old release stays a fallback. A host with half a release or a bad one does not.
-  const banned = subject.hasData
-    ? unfinished
-    : readPlacement(input.cib, subject.id).banned.filter(node => unfinished.includes(node));
-  return place(input.cib, subject.id, { banned, preferred });
+/**
+ * For a service without data: the mildest constraints with which it runs on `target`, and avoids these hosts. A finite score moves nothing
+ * after a `move`, or with an infinite stickiness. `liftBans` deletes the ban that it then needs.
+ */
+export function steerService(turn: Turn, avoided: readonly string[], target: string | undefined): XmlElement {
+  const { input, subject, progress } = turn;
+  const others = avoided.filter(node => node !== target);
+  const favoured = others.length === 0 ? [] : progress.nodes.filter(node => !others.includes(node));
+  const { preferred } = readPlacement(input.cib, subject.id);
+  const mild = place(input.cib, subject.id, {
+    banned: [],
+    favoured,
+    preferred: preferred === target ? target : undefined,
+  });
+  if (target === undefined || foreseeNode(input, subject, mild) === target) return mild;
+
+  const firm = place(input.cib, subject.id, { banned: [], favoured, preferred: target });
+  const rival = foreseeNode(input, subject, firm);
+  if (rival === undefined || rival === target) return firm;
+  return place(input.cib, subject.id, { banned: [rival], favoured, preferred: target });
+}
+
+/** A service without data is banned from a host only until it has left that one. */
+export function liftBans({ input, present, subject }: Turn): Next | undefined {
+  if (subject.kind !== 'single' || subject.hasData) return undefined;
+  const placement = readPlacement(input.cib, subject.id);
+  const { copies = [] } = findService(present.status, subject.id) ?? {};
+  if (placement.banned.length === 0 || copies.some(({ node }) => placement.banned.includes(node)))
+    return undefined;
+
+  // Between its stop and its start, the service would return.
+  const cib = place(input.cib, subject.id, { ...placement, banned: [] });
+  const target = foreseeNode(input, subject);
+  return target === undefined || target === foreseeNode(input, subject, cib)
+    ? writeChange(input, cib)
+    : undefined;
+}
+
+/** The hosts that may have half a release, or a bad one. */
+const listDoubted = ({ touched, finished }: Deployment): readonly string[] =>
+  touched.filter(node => !finished.includes(node));
+
+/** The constraints with which the new release takes over. Without data, the old release stays a fallback. */
+export function admitRelease(turn: Turn, preferred?: string): XmlElement {
+  const { input, subject, progress } = turn;
+  if (subject.hasData) return place(input.cib, subject.id, { banned: listUnfinished(progress), preferred });
+
+  const cib = place(input.cib, subject.id, { ...readPlacement(input.cib, subject.id), preferred });
+  const target = preferred ?? foreseeNode(input, subject);
+  return steerService({ ...turn, input: { ...input, cib } }, listDoubted(progress), target);
 }
 
 /** Nothing when all hosts are finished. */
@@ -96,6 +140,8 @@ export function chooseSingleHost(turn: Turn): Next | undefined {
 
   const spares = unfinished.filter(node => node !== holder);
   const spare = spares.find(node => !isAbsent(turn.present.status, node)) ?? spares[0];
+  if (spare !== undefined && !subject.hasData)
+    return beginHost(turn, spare, steerService(turn, addNode(listDoubted(progress), spare), holder));
   if (spare !== undefined) {
     const { banned, preferred } = readPlacement(input.cib, subject.id);
     const placement = { banned: [...banned, spare], preferred: preferred === spare ? undefined : preferred };
@@ -116,7 +162,7 @@ function switchOver(turn: Turn, holder: string): Next {
   // An infinite stickiness, or the constraint of a move, weighs as much as the preference.
   const preferring = admitRelease(turn, target);
   const cib =
-    foreseeNode(input, subject, preferring) === target
+    !subject.hasData || foreseeNode(input, subject, preferring) === target
       ? preferring
       : place(input.cib, subject.id, { banned: [holder], preferred: target });
   const text = `move ${subject.id} from ${holder} to ${target}`;
@@ -126,7 +172,7 @@ function switchOver(turn: Turn, holder: string): Next {
 const isOnHost = ({ present, subject, node }: Turn): boolean =>
   findService(present.status, subject.id)?.copies.some(copy => copy.node === node) === true;
 
-/** Only a deployment in place begins a host without a ban. */
+/** With data, only a deployment in place begins a host without a ban. */
 const isInPlace = ({ input, subject, progress, node }: Turn): boolean =>
   listUnfinished(progress).length === 1 && !readPlacement(input.cib, subject.id).banned.includes(node);
 
@@ -134,6 +180,8 @@ const isInPlace = ({ input, subject, progress, node }: Turn): boolean =>
 export function requireEmptyHost(turn: Turn): Next | undefined {
   const { input, subject, goal, node } = turn;
   if (goal.isInPlace && isInPlace(turn)) return undefined;
+  if (!subject.hasData)
+    return isOnHost(turn) ? (requireIdle(turn) ?? save(turn, { step: 'choose' })) : undefined;
   if (!readPlacement(input.cib, subject.id).banned.includes(node)) return save(turn, { step: 'choose' });
   return isOnHost(turn) ? (requireIdle(turn) ?? stop(`${subject.id} runs on ${node}`)) : undefined;
 }

@@ -18,7 +18,13 @@ import { readProgress } from '../roll-progress.ts';
 import { requireWatch } from '../watch.ts';
 import { replaceHolds } from './constraints.ts';
 import { type Deployment, readDeployment, writeDeployment } from './progress.ts';
-import { chooseSingleHost, findSingleObstacle, finishSingleHost, requireEmptyHost } from './single.ts';
+import {
+  chooseSingleHost,
+  findSingleObstacle,
+  finishSingleHost,
+  liftBans,
+  requireEmptyHost,
+} from './single.ts';
 import {
   awaitAddressMove,
   chooseStatelessHost,
@@ -101,7 +107,7 @@ export function decideDeployment(input: ScheduleInput, goal: DeployGoal, past: P
   if (last?.kind === 'command') return save({ input, goal, progress }, { step: 'installed' });
 
   const present = schedule(input);
-  const subject = readSubject(present.status, goal.service);
+  const subject = readSubject(present.status, goal.service, goal);
   if (isExpectedFailure(subject)) return stop(subject.message);
   // The status of a new DC is incomplete.
   if (present.status.dc === undefined) return waitFor('the election of a DC');
@@ -111,7 +117,8 @@ export function decideDeployment(input: ScheduleInput, goal: DeployGoal, past: P
 
   const turn = { input, present, goal, past, progress, subject, node: progress.node ?? '' };
   const fault = findReleaseFault(turn);
-  return fault === undefined ? STEPS[progress.step](turn, METHODS[subject.kind]) : stop(fault);
+  if (fault !== undefined) return stop(fault);
+  return liftBans(turn) ?? STEPS[progress.step](turn, METHODS[subject.kind]);
 }
 
 /** The hosts that must be online for the next step. */
@@ -132,7 +139,7 @@ function listObstacles(
 ): readonly string[] {
   const trouble = findTrouble(status, listFailureKeys(status));
   if (trouble !== undefined) return [trouble];
-  if (readProgress(status.cib) !== undefined) return ['a roll is unfinished; continue it, or give it up'];
+  if (readProgress(status.cib) !== undefined) return ['a roll is unfinished; finish it, or give it up'];
   if (!shouldRun(status, id) && !isRestarting(status, id))
     return [`${id} is stopped, so no release can prove itself; "crm cluster run" only installs one`];
 

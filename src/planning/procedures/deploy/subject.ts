@@ -17,10 +17,10 @@ import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import { ENDING_OPERATIONS } from '../../../core/transition/actions.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../../core/xml/element.ts';
 import { formatNames } from '../../names.ts';
-import { listServicesWithData } from '../bad-release.ts';
 import { findService } from '../copies.ts';
 import { listLocations, replaceLocations } from '../holds.ts';
 import { lookAhead } from '../outlook.ts';
+import { listFollowers, touchesData } from './neighbours.ts';
 
 export interface Subject {
   /** Its main resource. */
@@ -32,10 +32,16 @@ export interface Subject {
   /** A new release may migrate data that the old one could then damage. */
   readonly hasData: boolean;
   readonly primitives: readonly ResourceStatus[];
+  /** The services that need this one, and whose interruption the user has allowed. */
+  readonly followers: readonly string[];
 }
 
 /** `name` can be any part of the service. */
-export function readSubject(status: ClusterStatus, name: string): Subject | Failure {
+export function readSubject(
+  status: ClusterStatus,
+  name: string,
+  { mayInterrupt = false }: { readonly mayInterrupt?: boolean | undefined } = {},
+): Subject | Failure {
   const parts = findServiceParts(status.cib, name);
   const service = parts && findService(status, parts.id);
   const top = status.resourceById.get(service?.id ?? '');
@@ -50,8 +56,9 @@ export function readSubject(status: ClusterStatus, name: string): Subject | Fail
     );
 
   const kind = service.kind === 'single' ? 'single' : 'stateless';
-  const hasData = kind === 'single' && listServicesWithData(status).some(other => other.id === id);
-  return { id, kind, addresses, hasData, primitives: listPrimitives(top) };
+  const hasData = kind === 'single' && touchesData(status, top);
+  const followers = mayInterrupt ? listFollowers(status, id) : [];
+  return { id, kind, addresses, hasData, primitives: listPrimitives(top), followers };
 }
 
 /**
@@ -105,7 +112,7 @@ export const getStartTimeout = (status: ClusterStatus, { primitives }: Subject):
     ...primitives.map(part => readTimeout(status, part, { operation: 'start', interval: milliseconds(0) })),
   );
 
-/** A deployment leaves all other services alone. Returns why this change of the CIB would not. */
+/** A deployment leaves all other services alone, except the allowed followers. Returns why this change of the CIB would not. */
 export function findDisturbance(
   input: ScheduleInput,
   subject: Subject,
@@ -119,8 +126,11 @@ export function findDisturbance(
       .flatMap(({ resource }) => findServiceParts(cib, resource)?.id ?? []);
 
   const anyway = listAffected(input.cib);
-  const others = [...new Set(listAffected(changed))].filter(id => !anyway.includes(id));
-  return others.length === 0
-    ? undefined
-    : `the deployment of ${subject.id} would also interrupt ${formatNames(others)}; "crm cluster roll" accepts that`;
+  const accepted = [...anyway, ...subject.followers];
+  const others = [...new Set(listAffected(changed))].filter(id => !accepted.includes(id));
+  if (others.length === 0) return undefined;
+
+  const followers = listFollowers(readClusterStatus(input), subject.id);
+  const remedy = others.every(id => followers.includes(id)) ? '--allow interruption' : '"crm cluster roll"';
+  return `the deployment of ${subject.id} would also interrupt ${formatNames(others)}; ${remedy} accepts that`;
 }

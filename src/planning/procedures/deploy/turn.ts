@@ -12,6 +12,7 @@ import type { Write } from '../aftermath.ts';
 import { act, type Decision, type Past, stop, waitAtMost, waitFor } from '../decision.ts';
 import { describeActivity, describeFailedOperation, listNewFailures } from '../outlook.ts';
 import type { Runner } from '../progress-set.ts';
+import { findScope } from '../scope.ts';
 import { isProven } from '../serving.ts';
 import { listRuns, type Run } from '../watch.ts';
 import { type Deployment, writeDeployment } from './progress.ts';
@@ -22,6 +23,8 @@ export interface DeployGoal {
   readonly command: string;
   /** The copy that has the clients may be restarted, if no other host can take them. */
   readonly isInPlace: boolean;
+  /** The services that need this one may restart with it. */
+  readonly mayInterrupt: boolean;
   /** Only the bans of an earlier deployment keep the service down. It need not wait for an offline host, which stays banned. */
   readonly isRevival: boolean;
   /** The longest wait for the first good answer of a copy. */
@@ -85,8 +88,8 @@ export function beginHost(turn: Turn, node: string, cib: XmlElement): Next {
   return save(turn, { step: 'command', node, touched: addNode(touched, node) }, { cib, text });
 }
 
-export function requireIdle({ present }: Turn): Next | undefined {
-  const activity = describeActivity(present);
+export function requireIdle({ present, subject }: Turn): Next | undefined {
+  const activity = describeActivity(present, findScope(present.status, [subject.id]));
   return activity === undefined ? undefined : waitFor(activity);
 }
 
