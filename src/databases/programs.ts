@@ -2,7 +2,7 @@
 import { type ChildProcess, type SpawnSyncReturns, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, readlinkSync } from 'node:fs';
-import { type Account, findAccount } from '../postgresql/account.ts';
+import { type Account, findAccount, listIdentityOptions } from '../postgresql/account.ts';
 import { getLastLines } from '../postgresql/programs.ts';
 import { listProcessIds, readProcessFile, sendSignal } from '../system/process-table.ts';
 import { withTemporaryFolder } from '../system/temporary-folder.ts';
@@ -103,7 +103,7 @@ export function withTrialServer<Result>(
 ): Promise<Result> {
   return withTemporaryFolder(async folder => {
     chownSync(folder, account.uid, account.gid);
-    const identity = [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups'];
+    const identity = listIdentityOptions(account);
     const server = spawn('setpriv', [...identity, `--pdeathsig=${stopSignal}`, ...listWords(folder)], {
       cwd: folder,
       env: BARE_ENVIRONMENT,

@@ -26,6 +26,10 @@ export function findAccount(name: string): Account | undefined {
   return foundAccounts.get(name);
 }
 
+/** For `setpriv`, which opens no session, unlike `su`. Another account than root can only stay itself. */
+export const listIdentityOptions = ({ uid, gid }: Account): readonly string[] =>
+  isRoot() ? [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups'] : [];
+
 /** Gives root the groups of the account, for the rest of the process. */
 export function joinGroups({ name }: Account): void {
   if (!isRoot()) return;

@@ -2,20 +2,19 @@
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { quoteForShell } from '../system/ssh/host-command.ts';
-import { isRoot, runAsRoot } from './account.ts';
+import { isRoot, listIdentityOptions, runAsRoot } from './account.ts';
 import { readServerEnvironment } from './environment.ts';
 import type { Instance } from './instance.ts';
 
 type Command = readonly [program: string, ...words: string[]];
 
-/** Unlike `su`, `setpriv` opens no session. It gives the account its groups, which Debian's server needs for its key. */
+/** The account gets its groups, which Debian's server needs for its key. */
 function prepareProgram({ account, programs }: Instance, [program, ...words]: Command) {
   const path = resolve('/', programs, program);
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:PG|NODE_|HOME$)/.test(name));
   const options = { cwd: '/', env: { ...Object.fromEntries(inherited), LC_ALL: 'C' } };
-  const ids = [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups'];
   return isRoot()
-    ? { file: 'setpriv', args: [...ids, path, ...words], options }
+    ? { file: 'setpriv', args: [...listIdentityOptions(account), path, ...words], options }
     : { file: path, args: words, options };
 }
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isRoot } from '../../../postgresql/account.ts';
+import { listIdentityOptions } from '../../../postgresql/account.ts';
 import { readText } from '../../../postgresql/files.ts';
 import { runSystemctl } from '../../../postgresql/systemd.ts';
 import { killAll } from '../../../system/kill-all.ts';
@@ -79,7 +79,7 @@ export async function startServerProcess(context: Context): Promise<ServerProces
     'replica-read-only': 'yes',
     ...(owesLog && { appendonly: 'no' }),
   });
-  const identity = isRoot() ? [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups'] : [];
+  const identity = listIdentityOptions(account);
   const child = spawn('setpriv', [...identity, program, file, ...options], {
     cwd: '/',
     detached: true,
