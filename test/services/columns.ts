@@ -75,18 +75,15 @@ const STOP_ADDRESS = inShell('resource stop ADDRESS');
 
 const STATES: readonly Column[] = [
   { name: 'stop', call: STOP, inverse: [START] },
-  { name: 'restart', call: createAction('restart') },
   { name: 'refresh', call: createStep('refresh'), effect: 'same' },
   { name: 'demote', call: createStep('demote'), inverse: [createStep('promote')] },
   { name: 'maintenance', call: MAINTENANCE, inverse: [END_MAINTENANCE] },
-  { name: 'maintenance on', call: inShell('maintenance on svc'), inverse: [inShell('maintenance off svc')] },
   { name: 'unmanage', call: UNMANAGE, inverse: [MANAGE] },
 ];
 
 const MOVES: readonly Column[] = [
   { name: 'move', call: MOVE, inverse: [CLEAR] },
   { name: 'move away', call: createAction('move'), effect: 'away', inverse: [CLEAR] },
-  { name: 'ban', call: BAN, inverse: [CLEAR] },
   { name: 'switchover', call: SWITCHOVER },
   {
     name: 'maintenance, standby',
@@ -114,9 +111,16 @@ const ON_PARTS: readonly Column[] = [
   { name: 'stop the program', call: STOP_PROGRAM, effect: 'idle', inverse: [START] },
   { name: 'stop the address', call: STOP_ADDRESS, effect: 'idle', warns: true, inverse: [START] },
   { name: 'stop the address, start', before: [STOP_ADDRESS], call: { crm: START.crm, api: START.api } },
-  { name: 'restart the program', call: inShell('resource restart PROGRAM') },
   { name: 'move the address', call: inShell('resource move ADDRESS THERE'), inverse: [CLEAR] },
   { name: 'ban the address', call: inShell('resource ban ADDRESS HERE'), effect: 'away', inverse: [CLEAR] },
+];
+
+/** These act on the named resource alone, or take the path of another column. */
+const PLAIN: readonly Column[] = [
+  { name: 'restart', call: createAction('restart') },
+  { name: 'maintenance on', call: inShell('maintenance on svc'), inverse: [inShell('maintenance off svc')] },
+  { name: 'ban', call: BAN, inverse: [CLEAR] },
+  { name: 'restart the program', call: inShell('resource restart PROGRAM') },
   { name: 'switch the address over', call: inShell('resource switchover ADDRESS THERE --watch 2s') },
 ];
 
@@ -151,7 +155,14 @@ const REPAIRS: readonly Column[] = [
 /** In these, a verb gets the name of the service or of a part. */
 export const NAME_COLUMNS: readonly Column[] = [...STATES, ...MOVES, ...ON_PARTS, CLEANUP];
 
-export const COLUMNS: readonly Column[] = [...NAME_COLUMNS, ...ON_NODES, ...EDITS, ...UNDOS, ...REPAIRS];
+export const COLUMNS: readonly Column[] = [
+  ...NAME_COLUMNS,
+  ...PLAIN,
+  ...ON_NODES,
+  ...EDITS,
+  ...UNDOS,
+  ...REPAIRS,
+];
 
 export const nameCommand = ({ crm }: Call): string => crm.split(' ', 2).join(' ');
 
