@@ -1,40 +1,45 @@
-/** The settings of Redis that cost keys or the service under the agent of the distribution. */
+/** The settings of Redis that can change after its set-up, and then cost keys or the service. */
 import { posix } from 'node:path';
+import { formatScript } from '../core/redis/attributes.ts';
 import { splitLines } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
 import { formatShellCall } from '../system/ssh/shell-files.ts';
 import { type Check, hasAgent, type Service, type ServiceResult, warnOf } from './services.ts';
 
-const getPidFile = ({ parameters }: Service): string =>
-  posix.join(
-    parameters.get('rundir') ?? '/var/run/redis',
-    parameters.get('pidfile_name') ?? 'redis-server.pid',
-  );
-
-function describeDanger({ id, resource }: Service): ServiceResult {
-  const clone = resource.parent?.id;
-  const command = `crm script run redis${clone === 'redis' ? '' : ` id=${clone}`}`;
-  return warnOf(
-    id,
-    `${id} runs without appendonly, so after a crash it returns with its last dump, and the replicas copy that; "${command}" changes to an agent that prevents it, without a restart`,
+/** Our agent also runs Valkey. */
+function listPidFiles({ agent, parameters }: Service): readonly string[] {
+  const products = agent.type === 'Redis' ? ['redis', 'valkey'] : ['redis'];
+  return products.map(product =>
+    posix.join(
+      parameters.get('rundir') ?? `/var/run/${product}`,
+      parameters.get('pidfile_name') ?? `${product}-server.pid`,
+    ),
   );
 }
 
-/**
- * Without an append-only file, a primary that crashes returns with its last dump, and its replicas copy that.
- * A replica closes that file while it copies the primary, so only the primary is judged.
- */
+function describeDanger({ id, agent, resource }: Service): ServiceResult {
+  const command = formatScript('redis', resource.parent?.id ?? id);
+  const danger =
+    agent.type === 'Redis'
+      ? `a power cut of all hosts loses each write since the last dump; "${command}" sets it`
+      : `after a crash it returns with its last dump, and the replicas copy that; "${command}" changes to an agent that prevents it,`;
+  return warnOf(id, `${id} runs without appendonly, so ${danger} without a restart`);
+}
+
+/** A replica closes its append-only file while it copies the primary, so only the primary is judged. */
 export function checkAppendOnlyFile(services: readonly Service[]): Check | undefined {
   const primaries = services.filter(
     service =>
-      hasAgent(service, /^redis$/) && service.isPromotedHere && service.resource.parent?.kind === 'clone',
+      hasAgent(service, /^[Rr]edis$/) && service.isPromotedHere && service.resource.parent?.kind === 'clone',
   );
   if (primaries.length === 0) return undefined;
 
   return {
-    script: formatShellCall('node-check/scripts/append-only-file.sh', ...primaries.map(getPidFile)),
+    script: formatShellCall('node-check/scripts/append-only-file.sh', ...primaries.flatMap(listPidFiles)),
     read: output =>
-      primaries.filter(service => splitLines(output).includes(getPidFile(service))).map(describeDanger),
+      primaries
+        .filter(service => listPidFiles(service).some(file => splitLines(output).includes(file)))
+        .map(describeDanger),
   };
 }
 

@@ -33,6 +33,6 @@ export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
   galera:
     'a server of Galera whose allowlist is empty or lacks a node, whose agent logs in as root, or that copies with the default rsync',
   redis: 'a primary of Redis that runs without `appendonly`',
-  redisPassword: 'a password of Redis in quotes, with which its agent cannot log in',
+  redisPassword: "a password of Redis in quotes, with which the distribution's agent cannot log in",
   owners: 'other numbers for the account of `mysql` or `pgsql` on a shared disk',
 };

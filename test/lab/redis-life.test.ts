@@ -146,6 +146,26 @@ testOnHosts(
       },
     );
 
+    await context.test(
+      'the health names a primary without appendonly, and its command needs no restart',
+      async () => {
+        await hosts.executeOnAll(
+          `${CLI} config set appendonly no && sed -i '/^appendonly yes/d; /^user pacemaker/d' ${FILE}`,
+        );
+        assert.match(
+          (await runCommand(hosts, 'node1', 'crm cluster health')).output,
+          /without appendonly.*"crm script run redis"/,
+        );
+
+        const before = await listPids(hosts);
+        await run(hosts, 'crm script run redis');
+        assert.deepEqual(await listPids(hosts), before);
+        await hosts.executeOnAll(
+          `grep -x 'appendonly yes' ${FILE} && grep '^user pacemaker' ${FILE} && ${CLI} info | grep aof_enabled:1`,
+        );
+      },
+    );
+
     await context.test('the commands of the guide put an older dump back', async () => {
       await hosts.execute('node1', `${CLIENT} --rdb /root/backup.rdb 2>/dev/null`);
       await addKeys(hosts, 'later', 50);

@@ -9,11 +9,15 @@ import { RunningRedis } from '../support/hosts/running-redis.ts';
 import { isInShare } from './share.ts';
 
 const SPACING = 10;
-const NEW_HOST = { isOfUnit: true, isEnabled: true, secret: undefined, mark: undefined };
+const NEW_HOST = { isOfUnit: true, isEnabled: true, keepsLog: false, secret: undefined, mark: undefined };
 
 const SCENARIOS = {
   'the change-over': { command: 'script run redis', hasStockAgent: true },
   'an empty host that has joined': { command: 'script run redis', servers: { c: { ...NEW_HOST, keys: [] } } },
+  'a template that has taken the user and appendonly away': {
+    command: 'script run redis',
+    servers: Object.fromEntries(NAMES.map(name => [name, { secret: undefined, keepsLog: false }])),
+  },
   'a host with keys of its own': {
     command: 'script run redis replace=b,c',
     servers: { c: { ...NEW_HOST, keys: ['own'] } },
@@ -22,9 +26,14 @@ const SCENARIOS = {
 
 function listMisses(hosts) {
   const misses = NAMES.filter(name => {
-    const { isRunning, isOfUnit, isEnabled, keys, secret } = hosts.servers[name];
+    const { isRunning, isOfUnit, isEnabled, keepsLog, keys, secret } = hosts.servers[name];
     return (
-      !isRunning || isOfUnit || isEnabled || keys.join() !== 'shared' || secret !== hosts.servers.a.secret
+      !isRunning ||
+      isOfUnit ||
+      isEnabled ||
+      !keepsLog ||
+      keys.join() !== 'shared' ||
+      secret !== hosts.servers.a.secret
     );
   }).map(name => `${name} is no copy under the cluster`);
   return [

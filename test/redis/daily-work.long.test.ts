@@ -1,6 +1,14 @@
 /** The work of an administrator on real servers stops none of them. */
 import assert from 'node:assert/strict';
-import { appendFileSync, chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -89,6 +97,32 @@ for (const { title, program, options } of PRODUCTS)
       await site.notify();
       assert.equal(await b.monitor(), 8);
       assert.deepEqual(site.record.replicas, [a.name]);
+      assert.equal(await b.send('DBSIZE'), 100);
+    });
+
+    test('appendonly that returns to the file loads no outdated keys', async context => {
+      const site = await createSite(context, { program, count: 1 });
+      const [a] = site.hosts;
+      await a.send('CONFIG', 'SET', 'appendonly', 'no');
+      await a.addKeys('new');
+      await site.monitorUntil(() => !existsSync(join(a.data, 'appendonlydir')));
+      await a.addKeys('newer');
+
+      for (const action of ['demote', 'stop', 'start']) await a.perform(action);
+      assert.equal(await a.send('DBSIZE'), 300);
+    });
+
+    test('a primary that cannot save gives way to a replica that can', async context => {
+      const site = await createSite(context, { program, count: 2 });
+      const [a, b] = site.hosts;
+      rmSync(join(a.data, 'dump.rdb'), { force: true });
+      mkdirSync(join(a.data, 'dump.rdb'));
+      await a.send('BGSAVE');
+      await site.monitorUntil(() => a.state.includes('cannot save'));
+      assert.ok(a.score > 0 && a.score < b.score);
+
+      await a.perform('demote');
+      assert.equal(await site.elect(), b);
       assert.equal(await b.send('DBSIZE'), 100);
     });
 

@@ -20,6 +20,9 @@ export const SCORES = {
   ready: '100',
   /** Another replica has received more since the last mark. */
   runnerUp: '90',
+  /** It cannot save, and refuses writes. So it gives way to each replica but one that cannot save either. */
+  refusingPrimary: '50',
+  unsaved: '40',
   /** A constraint would outweigh any other negative score. */
   never: '-INFINITY',
 } as const;
@@ -51,6 +54,8 @@ export interface Report {
   readonly hasKeys?: boolean;
   /** Whether it keeps an append-only file or a dump. */
   readonly saves?: boolean;
+  /** Its last write to one of them has failed. */
+  readonly cannotSave?: boolean;
   /** Its place in the stream of a primary, if it has received that since its start. */
   readonly stream?: { readonly id: string; readonly offset: number } | undefined;
 }

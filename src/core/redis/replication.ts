@@ -70,7 +70,8 @@ export interface Rating {
 
 const refuse = (state: string): Rating => ({ score: SCORES.never, state });
 
-function scoreCandidate({ record, local: { node, stream }, peers }: View): string {
+function scoreCandidate({ record, local: { node, stream, cannotSave }, peers }: View): string {
+  if (cannotSave) return SCORES.unsaved;
   if (record?.primary === node) return SCORES.formerPrimary;
 
   const isAhead = (peer: Report): boolean =>
@@ -95,6 +96,7 @@ export function rateReplica(view: View, link: Link): Rating {
   }
 
   // A replica that is cut off calls its link "up" for a minute, so only the primary's list counts.
-  if (listNodes(record).includes(local.node)) return { score: SCORES.ready, state: formatState('replica') };
+  if (listNodes(record).includes(local.node))
+    return { score: local.cannotSave ? SCORES.unsaved : SCORES.ready, state: formatState('replica') };
   return refuse(formatState('unlisted', `it waits for the latest writes of ${primary.node}`));
 }

@@ -6,6 +6,8 @@ export interface RedisState {
   readonly secret?: string | undefined;
   /** The files have the user for that password, and so has a running server. */
   readonly isEnrolled: boolean;
+  /** The file has `appendonly`, and a running server writes an append-only file. */
+  readonly keepsLog: boolean;
   /** Absent while the server is stopped. */
   readonly process?:
     | {

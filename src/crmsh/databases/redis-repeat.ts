@@ -100,6 +100,7 @@ export function describeUpkeep(
       ...(restarts && server.isRunning ? ['restart Redis'] : []),
       ...starters.filter(({ isEnabled }) => isEnabled).map(unit => `disable ${unit.name}`),
       ...(unenrolled.includes(server) ? ['add the user pacemaker'] : []),
+      ...(server.keepsLog ? [] : [`write an append-only file, and set appendonly in ${server.file}`]),
       ...(replaced.includes(name)
         ? [`move the data from ${dataFolder} to ${keptFolder}, and copy the primary`]
         : []),

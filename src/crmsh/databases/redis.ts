@@ -92,7 +92,10 @@ export const REDIS_KIND: DatabaseKind<RedisFacts> = {
   hasReplicas: true,
   listFurtherResources: request => (request.parameters === undefined ? [nameAddress(request)] : []),
   listStragglers,
-  createJobValues: ({ request, servers }) => ({ secret: selectSecret(request, servers) ?? NEW_SECRET }),
+  createJobValues: ({ request, servers }) => ({
+    secret: selectSecret(request, servers) ?? NEW_SECRET,
+    hasAgent: request.agent?.type === AGENT.type ? 'true' : undefined,
+  }),
   repeat: (session, request, values, isPlan) =>
     repeatRedis(session, { kind: REDIS_KIND, request }, { values, isPlan }),
 };

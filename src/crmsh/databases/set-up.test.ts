@@ -93,7 +93,7 @@ async function runScript(line: string, { text = '', a, b, laterB, failingStep }:
 const REDIS = 'run redis ip=192.0.2.9';
 const GALERA = 'run galera wsrep_cluster_address=gcomm://a,b';
 const KEYS = { hasData: true };
-const ENROLLED = { ...KEYS, isEnrolled: true, secret: 'same' };
+const ENROLLED = { ...KEYS, isEnrolled: true, keepsLog: true, secret: 'same' };
 const RUNNING = { ...KEYS, isRunning: true };
 const lastPrimary = (node: string): string => `property redis_replication: redis-server_REPL_INFO=${node}`;
 const inGalera = (uuid: string, isLast = false) => ({ state: { uuid, isLast } });

@@ -35,7 +35,7 @@ function classify(error: unknown): Error {
   if (!(error instanceof ErrorReply))
     return new Refusal('the server closes the connection, as at maxclients');
 
-  const refusal = new Refusal(describeError(error));
+  const refusal = new Refusal(describeError(error).replace(/\.$/, ''));
   return refusal.code === 'BUSY' ? new Silence('a script keeps the server busy') : refusal;
 }
 

@@ -37,23 +37,27 @@ test('keys count in either file, and replace moves both aside', options, async c
   assert.ok(existsSync(`${host.data}.replaced-1/appendonlydir`));
 });
 
-test('a dump gets the setting appendonly only from a running server', options, async context => {
-  const host = await createStoppedHost(context, 'appendonly no');
-  await host.runJob('follow');
-  const stopped = await host.runJob('inspect');
-  assert.deepEqual(
-    [stopped.hasData, stopped.isAppendOnly, stopped.ignoredDump],
-    [true, false, join(host.data, 'dump.rdb')],
-  );
+test(
+  'in a first run, a dump gets the setting appendonly only from a running server',
+  options,
+  async context => {
+    const host = await createStoppedHost(context, 'appendonly no');
+    await host.runJob('follow');
+    const stopped = await host.runJob('inspect');
+    assert.deepEqual(
+      [stopped.hasData, stopped.isAppendOnly, stopped.ignoredDump],
+      [true, false, join(host.data, 'dump.rdb')],
+    );
 
-  await host.perform('start');
-  await assert.rejects(host.runJob('replace'), /something has started Redis again/);
-  await host.runJob('persist');
-  await host.crash();
-  rmSync(join(host.data, 'dump.rdb'));
-  await host.perform('start');
-  assert.equal(await host.send('DBSIZE'), 100);
-});
+    await host.perform('start');
+    await assert.rejects(host.runJob('replace'), /something has started Redis again/);
+    await host.runJob('persist');
+    await host.crash();
+    rmSync(join(host.data, 'dump.rdb'));
+    await host.perform('start');
+    assert.equal(await host.send('DBSIZE'), 100);
+  },
+);
 
 test(
   'a stop saves the keys of a server without files, and spares the dump beside an empty one',
@@ -89,5 +93,20 @@ test(
     assert.doesNotMatch(text, /cdcd/);
     assert.deepEqual([statSync(host.file).mode, statSync(host.file).uid], [before.mode, before.uid]);
     assert.equal((await host.runJob('inspect')).isEnrolled, true);
+  },
+);
+
+test(
+  'under the agent, a stopped server with a dump gets appendonly, and loses an outdated append-only file',
+  options,
+  async context => {
+    const host = await createStoppedHost(context);
+    appendFileSync(host.file, 'appendonly no\n');
+    await host.runJob('enrol', { hasAgent: 'true' });
+    assert.ok(existsSync(`${host.data}.replaced-1/appendonlydir`));
+
+    await host.perform('start');
+    assert.equal(await host.send('DBSIZE'), 100);
+    assert.match(await host.send('INFO', 'persistence'), /aof_enabled:1/);
   },
 );

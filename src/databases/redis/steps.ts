@@ -69,6 +69,7 @@ function inspect({ installation, settings, running }: Server, { salt }: Job): Re
     ignoredDump: hasDump && !isDumpSettled ? join(dataFolder, settings.dump) : undefined,
     secret: readSecret(installation),
     isEnrolled: readEnrolledSecret(installation) !== undefined && running?.admitsAgent !== false,
+    keepsLog: isAppendOnly && running?.info.aof_enabled !== '0',
     process: running && describeProcess(installation, running),
   };
 }
@@ -102,12 +103,27 @@ async function persist(server: Server): Promise<void> {
   if (!settings.isAppendOnly) addSetting(installation, 'appendonly yes');
 }
 
+/** Sets `appendonly` for a stopped server. */
+function demandLog({ installation, settings }: Server, { values }: Job): void {
+  const { dataFolder, logEntries, isAppendOnly } = settings;
+  if (isAppendOnly) return;
+
+  if (hasKeysInDump(settings, installation)) {
+    // Only the agent then starts from the dump. After an interrupted first run, a person would start the unit, whose stop overwrites it.
+    if (values?.hasAgent === undefined) return;
+    keepAside(dataFolder, listPresent(dataFolder, logEntries));
+  }
+  addSetting(installation, 'appendonly yes');
+}
+
 const getSecret = ({ values }: Job): string => expectDefined(values?.secret, 'the secret of the agent');
 
 /** The server gets the user first. After a kill, it then still admits the secret that the host has. */
-async function enrol({ installation, running }: Server, job: Job): Promise<void> {
+async function enrol(server: Server, job: Job): Promise<void> {
+  const { installation, running } = server;
   await running?.client.send('ACL', 'SETUSER', USER, ...listRules(getSecret(job)));
   enrolInFiles(installation, getSecret(job));
+  if (running === undefined) demandLog(server, job);
 
   const units = listNamedStarters(listUnits(installation)).filter(({ isEnabled }) => isEnabled);
   for (const { name } of units)
@@ -133,14 +149,13 @@ async function stop({ installation, settings, running }: Server): Promise<void> 
   await stopServerProcesses(PROCESS, settings.dataFolder);
 }
 
-function prepare({ installation, settings, running }: Server, job: Job): void {
-  const { dataFolder, dump, logEntries, isAppendOnly } = settings;
-  if (running !== undefined) throw new Error('something has started Redis again; repeat the command');
+function prepare(server: Server, job: Job): void {
+  const { dataFolder, dump, logEntries } = server.settings;
+  if (server.running !== undefined) throw new Error('something has started Redis again; repeat the command');
 
   if (job.step === 'replace') keepAside(dataFolder, listPresent(dataFolder, [dump, ...logEntries]));
-  enrolInFiles(installation, getSecret(job));
-  // With that line, a start by the unit would ignore the dump, and its stop would overwrite it.
-  if (!isAppendOnly && !hasKeysInDump(settings, installation)) addSetting(installation, 'appendonly yes');
+  enrolInFiles(server.installation, getSecret(job));
+  demandLog(server, job);
 }
 
 async function changeHost(server: Server, job: Job, step: Exclude<Step, 'inspect'>): Promise<void> {

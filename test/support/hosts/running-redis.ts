@@ -12,7 +12,14 @@ import { NAMES, NODES, PaperHosts } from './paper-hosts.ts';
 const { text: RECIPE } = fillTemplate('redis', REDIS, { ip: '192.0.2.9' });
 const STOCK_RECIPE = `${RECIPE.replace('pacemaker:Redis', 'heartbeat:redis params wait_last_known_master=true')}property old: redis-server_REPL_INFO=a`;
 const MARK = { store: 'first', generation: 1, count: 1 };
-const COPY = { isRunning: true, isOfUnit: false, isEnabled: false, keys: ['shared'], keptKeys: [] };
+const COPY = {
+  isRunning: true,
+  isOfUnit: false,
+  isEnabled: false,
+  keepsLog: true,
+  keys: ['shared'],
+  keptKeys: [],
+};
 
 const isHistory = xml => xml.name === 'lrm_resource' && idOf(xml) === 'redis-server';
 
@@ -106,12 +113,13 @@ export class RunningRedis extends PaperHosts {
     if (step === 'replace')
       Object.assign(server, { keys: [], mark: undefined, keptKeys: [...server.keptKeys, ...server.keys] });
     if (step === 'enrol') server.isEnabled = false;
+    if (['persist', 'follow', 'replace'].includes(step)) server.keepsLog = true;
     if (['enrol', 'follow', 'replace'].includes(step)) server.secret = values.secret;
     return { status: 0, output: '', errors: '' };
   }
 
   #inspect(host) {
-    const { isRunning, isOfUnit, isEnabled, keys, mark, secret } = this.servers[host];
+    const { isRunning, isOfUnit, isEnabled, keepsLog, keys, mark, secret } = this.servers[host];
     const isReplicating = host !== 'a' && keys === this.servers.a.keys;
     return {
       isRunning,
@@ -122,6 +130,7 @@ export class RunningRedis extends PaperHosts {
       addresses: ['*'],
       port: '6379',
       secret,
+      keepsLog,
       isEnrolled: secret !== undefined,
       process: isRunning
         ? { run: host, keys: keys.length, mark, isWritable: !isReplicating, isReplicating, isOfUnit }

@@ -208,6 +208,7 @@ export class RedisHosts extends ServerHosts {
       ignoredDump: common.hasData && !isRunning && !isAppendOnly ? '/data/dump.rdb' : undefined,
       secret,
       isEnrolled: secret !== undefined,
+      keepsLog: isAppendOnly,
       process: isRunning ? process : undefined,
     };
   }

@@ -44,7 +44,7 @@ export const REDIS: TerminalRecipe = {
     cidr_netmask: ADDRESS.cidr_netmask,
   },
   text: `primitive {id}-server ocf:pacemaker:Redis params port={port} meta verify-stop=true \\
-  op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=180s op notify timeout=60s \\
+  op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=60s \\
   op monitor interval=5s role=Promoted timeout=60s op monitor interval=6s role=Unpromoted timeout=60s
 clone {id} {id}-server meta promotable=true notify=true
 ${formatOwnAddress('reset-connections=true')}

@@ -26,6 +26,7 @@ import {
 } from './observe.ts';
 import { beginLead, endWrites, handOver, isPromoted, lead, reportPrimary } from './primary.ts';
 import { tendReplica } from './replica.ts';
+import { secureFiles } from './saved-files.ts';
 import {
   findServerProcess,
   isRunning,
@@ -85,21 +86,6 @@ const publishStop = (context: Context): Promise<void> =>
       { score: SCORES.never, state: formatState('stopped') },
     ),
   );
-
-/** Makes sure that the next start finds the keys with their mark. */
-async function secureFiles(context: Context, { client, info, settings, mark }: Server): Promise<void> {
-  const noted = findServerProcess(context);
-  if (noted?.owesLog) {
-    await client.changeSettings({ appendonly: 'yes' });
-    saveNotes(context, { ...noted, owesLog: false });
-    return;
-  }
-
-  // The dump can be older than the first mark, and would then look like foreign keys.
-  const hasOnlyDumps = info.aof_enabled === '0' && settings.save !== '';
-  if (hasOnlyDumps && mark !== undefined && info.rdb_saves === '0' && info.rdb_bgsave_in_progress === '0')
-    await client.send('BGSAVE', 'SCHEDULE');
-}
 
 /** A probe changes no server, and only a recurring monitor of the primary judges the links. */
 async function tend(

@@ -26,6 +26,15 @@ export interface Reading extends Omit<View, 'local'> {
 }
 
 const RETRY_PAUSE_MS = 200;
+const SETTINGS = [
+  'save',
+  'dir',
+  'appendonly',
+  'appenddirname',
+  'masteruser',
+  'masterauth',
+  'replica-announce-ip',
+];
 
 export const isWritable = ({ info }: Server): boolean => info.role === 'master';
 export const isLoading = ({ info }: Pick<Server, 'info'>): boolean =>
@@ -35,7 +44,7 @@ async function queryServer({ installation }: Context): Promise<Server> {
   const client = await connect(installation);
   try {
     const info = await client.readInfo();
-    const settings = await client.readSettings('save', 'masteruser', 'masterauth', 'replica-announce-ip');
+    const settings = await client.readSettings(...SETTINGS);
     const mark = isLoading({ info }) ? undefined : await readMark(client);
     return { client, info, settings, mark, [Symbol.dispose]: () => client[Symbol.dispose]() };
   } catch (error) {
@@ -80,6 +89,7 @@ export function createReport(
     mark,
     hasKeys: countKeys(info) > 0,
     saves: info.aof_enabled === '1' || settings.save !== '',
+    cannotSave: info.aof_last_write_status === 'err' || info.rdb_last_bgsave_status === 'err',
     stream: hasStreamed
       ? { id: info.master_replid ?? '', offset: Number(info.slave_repl_offset) }
       : undefined,

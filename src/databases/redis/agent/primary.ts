@@ -20,7 +20,7 @@ const PAUSE_MS = 60_000;
 
 const REFUSALS: Readonly<Record<string, string>> = {
   OOM: 'it has reached maxmemory, and refuses writes',
-  MISCONF: 'it cannot save its keys, and refuses writes',
+  MISCONF: 'it cannot save its keys, as on a full disk, and refuses writes',
   NOREPLICAS: 'it refuses writes because of min-replicas-to-write',
 };
 
@@ -96,7 +96,9 @@ function publishPrimary(
 ): Promise<void> {
   const details = refusal && (lookUp(REFUSALS, refusal) ?? `it refuses the mark with ${refusal}`);
   const report = createReport(context, { ...server, mark }, 'primary');
-  return publish(context, report, { score: SCORES.primary, state: formatState('primary', details) });
+  // Another host can have room on its disk, and the demotion loses nothing.
+  const score = refusal === 'MISCONF' ? SCORES.refusingPrimary : SCORES.primary;
+  return publish(context, report, { score, state: formatState('primary', details) });
 }
 
 async function recordList(

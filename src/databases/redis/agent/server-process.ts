@@ -23,6 +23,8 @@ export interface ServerProcess extends Pick<ProcessEntry, 'pid' | 'startTime'> {
   readonly silentSince?: number | undefined;
   /** It was started without its append-only file, and must write one when it has loaded the dump. */
   readonly owesLog?: boolean;
+  /** The number of its dumps when it was found with an append-only file that it no longer writes. */
+  readonly savesAtLogEnd?: number | undefined;
 }
 
 /** The kernel cuts the name of a process. */

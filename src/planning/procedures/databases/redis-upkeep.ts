@@ -78,7 +78,7 @@ function renewServer(
   request: Request,
   server: RedisServer,
   past: DatabasePast<unknown>,
-): Decision | undefined {
+): Decision {
   const { name, process } = server;
   const clone = request.status.resourceById.get(request.id);
   if (clone === undefined || hasPart(clone, ({ flags }) => !flags.managed))
@@ -114,11 +114,20 @@ export function decideUpkeep(
   const isDue = (server: RedisServer): boolean =>
     !hasWritten(past, `release ${server.name}`) &&
     (goal.replaced.includes(server.name) || isBanned(request, server.name) || needsRestart(request, server));
-  const due = servers.filter(isDue);
-  const [next] = due;
+  const next = servers.find(isDue);
+  if (next !== undefined) return renewServer(goal, request, next, past);
 
-  const unenrolled = listUnenrolled(request, servers).filter(server => !due.includes(server));
-  return (next && renewServer(goal, request, next, past)) ?? runOnce(past, 'enrol', unenrolled) ?? done();
+  // A template of redis.conf from before the set-up takes both the user and `appendonly` away.
+  const unenrolled = listUnenrolled(request, servers);
+  const { running = [], stopped = [] } = Object.groupBy(
+    servers.filter(({ keepsLog }) => !keepsLog),
+    ({ process }) => (process === undefined ? 'stopped' : 'running'),
+  );
+  return (
+    runOnce(past, 'enrol', [...new Set([...unenrolled, ...stopped])]) ??
+    runOnce(past, 'persist', running) ??
+    done()
+  );
 }
 
 /** A job that moves files can still run, so its ban stays. */
