@@ -127,6 +127,29 @@ async function checkFrozenStop(cluster: RemoteCluster): Promise<void> {
   assert.deepEqual(await cluster.readFailures(), []);
 }
 
+/** No signal ends a process that writes to a frozen volume. */
+async function checkFrozenWriter(cluster: RemoteCluster): Promise<void> {
+  for (const [id, host] of [
+    ['written', MEMBER],
+    ['far-written', REMOTE],
+  ] as const) {
+    await addVolume(cluster, id, host);
+    await cluster.hosts.executeOnAll(
+      `printf '[Service]\\nExecStart=/bin/sh -c "while sleep 0.1; do echo x >>/srv/${id}/log; done"\\n' >/etc/systemd/system/${id}.service; systemctl daemon-reload`,
+    );
+    await cluster.configure(
+      `primitive ${id}-unit systemd:${id} op stop timeout=100s on-fail=block
+      colocation ${id}-with-disk inf: ${id}-unit ${id}
+      order ${id}-after-disk Mandatory: ${id} ${id}-unit`,
+    );
+    await cluster.settle();
+    await cluster.hosts.execute(host, `systemctl is-active ${id} && fsfreeze -f /srv/${id} && sleep 1`);
+    await cluster.run(`timeout 60 crm --wait resource stop ${id}-unit`);
+    await cluster.hosts.execute(host, `! systemctl is-active ${id} && ! fsfreeze -u /srv/${id}`);
+  }
+  assert.deepEqual(await cluster.readFailures(), []);
+}
+
 testWithRemotes(
   'a volume that takes no writes',
   { kind: 'ours', members: 2, remotes: 1 },
@@ -141,6 +164,9 @@ testWithRemotes(
     );
     await cluster.check(context, 'the stop of a frozen volume releases its disk', () =>
       checkFrozenStop(cluster),
+    );
+    await cluster.check(context, 'a frozen volume is thawed for the stop of its unit', () =>
+      checkFrozenWriter(cluster),
     );
     await cluster.check(context, 'a volume that has failed is mounted again', () =>
       checkRecoveries(cluster, context),

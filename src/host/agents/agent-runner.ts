@@ -196,12 +196,18 @@ export class AgentRunner {
     };
     const resolved = await this.#resolve(request.agent);
     if (resolved.kind === 'none') return () => this.#postFailure(request, resolved);
-    if (resolved.kind === 'systemd') return () => this.#startUnitAction(call, resolved.unit);
+    const runBefore = async (): Promise<void> => {
+      const isKilled = !this.#running.has(request.effect);
+      if (!isKilled) await before?.();
+    };
+    if (resolved.kind === 'systemd') {
+      await runBefore();
+      return () => this.#startUnitAction(call, resolved.unit);
+    }
     const metadata = await this.#findMetadata(call, resolved);
     if (typeof metadata === 'string') return () => this.#postOutput(call, metadata);
 
-    const isKilled = !this.#running.has(request.effect);
-    if (!isKilled) await before?.();
+    await runBefore();
     return () => this.#start(call, this.#buildProgram(call, resolved), metadata);
   }
 
