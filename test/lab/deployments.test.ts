@@ -124,6 +124,13 @@ async function deployWithData(hosts: Hosts, servers: Hosts): Promise<void> {
 
   const old = await new Cluster(servers).findNodeOf('wiki-unit');
   assert.match(
+    await hosts.execute('node1', `! crm service deploy wiki 'systemctl restart wiki' 2>&1 </dev/null`),
+    /only the cluster starts it/,
+  );
+  for (const name of servers.names)
+    assert.equal(await hosts.succeeds(name, 'systemctl is-active wiki'), name === old);
+
+  assert.match(
     await deploy(hosts, 'wiki', 'bad', '--within 4s'),
     new RegExp(`wiki stays banned from ${old}.*status 2`, 's'),
   );
