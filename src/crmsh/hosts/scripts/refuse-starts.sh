@@ -6,6 +6,7 @@ folder=$1 command=$2
 shift 2
 mark='# Written by Pacemaker during a deployment'
 
+# shellcheck disable=SC2317 # The trap below calls it.
 lift() {
   for unit; do
     file=$folder/$unit.d/50-pacemaker.conf
