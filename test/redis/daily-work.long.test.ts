@@ -112,6 +112,28 @@ for (const { title, program, options } of PRODUCTS)
       assert.equal(await a.send('DBSIZE'), 300);
     });
 
+    test('a power cut after an old template has overwritten redis.conf loses no key', async context => {
+      const site = await createSite(context, { program, count: 1 });
+      const [a] = site.hosts;
+      writeFileSync(a.file, readFileSync(a.file, 'utf8').replace(/^(?:user|appendonly) .*\n/gm, ''));
+      await a.losePower();
+
+      await a.perform('start');
+      assert.equal(await site.elect(), a);
+      assert.equal(await a.send('DBSIZE'), 100);
+    });
+
+    test('the user may move to an included file', async context => {
+      const [a] = (await createHosts(context, { program, count: 1 })).hosts;
+      const [line] = /^user .*\n/m.exec(readFileSync(a.file, 'utf8'));
+      writeFileSync(join(a.folder, 'users.conf'), line);
+      writeFileSync(a.file, readFileSync(a.file, 'utf8').replace(line, `include ${a.folder}/users.conf\n`));
+
+      await a.runJob('enrol');
+      await a.perform('start');
+      assert.equal(a.state, 'replica');
+    });
+
     test('a primary that cannot save gives way to a replica that can', async context => {
       const site = await createSite(context, { program, count: 2 });
       const [a, b] = site.hosts;

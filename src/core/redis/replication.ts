@@ -98,5 +98,8 @@ export function rateReplica(view: View, link: Link): Rating {
   // A replica that is cut off calls its link "up" for a minute, so only the primary's list counts.
   if (listNodes(record).includes(local.node))
     return { score: local.cannotSave ? SCORES.unsaved : SCORES.ready, state: formatState('replica') };
-  return refuse(formatState('unlisted', `it waits for the latest writes of ${primary.node}`));
+  const reason = local.cannotSave
+    ? 'it cannot save its keys, as on a full disk'
+    : `it waits for the latest writes of ${primary.node}`;
+  return refuse(formatState('unlisted', reason));
 }

@@ -12,8 +12,10 @@ import {
 } from 'node:fs';
 import { moveDurably, readText, writeDurably } from '../../postgresql/files.ts';
 import { TEMPORARY_SUFFIX } from '../../system/replace-file.ts';
+import { hasWritesInLog } from './files.ts';
 import { type Installation, locateSecret } from './installation.ts';
 import { formatSecret, listRules, readSecret, USER } from './login.ts';
+import type { Settings } from './settings.ts';
 
 const USER_LINE = new RegExp(`^[ \\t]*user[ \\t]+${USER}[ \\t].*\\r?\\n?`, 'gim');
 
@@ -45,20 +47,30 @@ const addLine = (text: string, line: string): string =>
 export const addSetting = ({ file }: Installation, line: string): void =>
   changeFile(file, text => addLine(text, line));
 
-/** The values of the lines with this directive, also in included files. A trial server cannot report `aclfile`, which its own user excludes. */
 function listValues(file: string, directive: string): readonly string[] {
-  const lines = readFile(file).matchAll(/^[ \t]*(\w+)[ \t]+(["']?)(.*?)\2[ \t]*\r?$/gm);
-  return [...lines].flatMap(([, name = '', , value = '']) => {
-    if (name.toLowerCase() === 'include')
-      return globSync(value)
-        .toSorted()
-        .flatMap(part => listValues(part, directive));
-    return name.toLowerCase() === directive ? value : [];
-  });
+  const lines = readFile(file).matchAll(
+    /^[ \t]*(?<name>\w+)[ \t]+(?<quote>["']?)(?<value>.*?)\k<quote>[ \t]*\r?$/gm,
+  );
+  return [...lines].flatMap(({ groups }) =>
+    groups?.name?.toLowerCase() === directive ? (groups.value ?? '') : [],
+  );
 }
 
-/** Redis refuses users in redis.conf beside an ACL file. */
-const locateUsers = ({ file }: Installation): string => listValues(file, 'aclfile').at(-1) || file;
+/** The file, and those that it includes. A trial server has accepted them, so they form no loop. */
+const listFiles = (file: string): readonly string[] => [
+  file,
+  ...listValues(file, 'include').flatMap(pattern => globSync(pattern).toSorted().flatMap(listFiles)),
+];
+
+/**
+ * Redis refuses users in redis.conf beside an ACL file, and a second line for one user. A trial server cannot report `aclfile`,
+ * because its own user excludes that setting.
+ */
+function locateUsers({ file }: Installation): string {
+  const files = listFiles(file);
+  const aclFile = files.flatMap(part => listValues(part, 'aclfile')).at(-1);
+  return aclFile || (files.find(part => readFile(part).match(USER_LINE)) ?? file);
+}
 
 /** The secret of this host, if the next start has the user for it. `CONFIG REWRITE` and `ACL SAVE` keep the digest. */
 export function readEnrolledSecret(installation: Installation): string | undefined {
@@ -74,4 +86,19 @@ export function enrolInFiles(installation: Installation, secret: string): void {
   writeDurably(locateSecret(installation.file), formatSecret(secret));
   const line = `user ${USER} ${listRules(secret).join(' ')}`;
   changeFile(locateUsers(installation), text => addLine(text.replace(USER_LINE, ''), line));
+}
+
+/**
+ * A template from before the set-up takes both of its lines out of redis.conf. Without the user no copy could be promoted, and without
+ * `appendonly` the server would return with its last dump. Returns the settings afterwards.
+ */
+export function renewEnrolment(installation: Installation, settings: Settings): Settings {
+  const secret = readSecret(installation);
+  if (secret === undefined || readEnrolledSecret(installation) !== undefined) return settings;
+
+  // The agent renames an append-only file that the server no longer writes, so this one is current.
+  const lacksSetting = !settings.isAppendOnly && hasWritesInLog(settings, installation);
+  if (lacksSetting) addSetting(installation, 'appendonly yes');
+  enrolInFiles(installation, secret);
+  return { ...settings, isAppendOnly: settings.isAppendOnly || lacksSetting };
 }

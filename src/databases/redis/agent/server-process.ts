@@ -10,6 +10,7 @@ import { killAll } from '../../../system/kill-all.ts';
 import { listProcesses, type ProcessEntry, readProcess, sendSignal } from '../../../system/process-table.ts';
 import { replaceFileSync } from '../../../system/replace-file.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
+import { renewEnrolment } from '../enrolment.ts';
 import { hasKeysInDump, hasWritesInLog } from '../files.ts';
 import { findUnit } from '../installation.ts';
 import { formatOptions, NOBODY, querySettings } from '../settings.ts';
@@ -64,7 +65,7 @@ export function findServerProcess(context: Context): ServerProcess | undefined {
 export async function startServerProcess(context: Context): Promise<ServerProcess> {
   const { installation } = context;
   const { program, file, account, socket, pidFile } = installation;
-  const settings = await querySettings(installation);
+  const settings = renewEnrolment(installation, await querySettings(installation));
   // With `appendonly`, Redis ignores a dump that a person has restored, and its stop overwrites that.
   const owesLog =
     settings.isAppendOnly && !hasWritesInLog(settings, installation) && hasKeysInDump(settings, installation);
