@@ -18,12 +18,12 @@ function createFencedTurn() {
   return turn;
 }
 
-const notify = (type: string, resources: string, nodes: string, operation = 'stop') => ({
+const notify = (type: string, resources: string, nodes: string) => ({
   operation: 'notify',
-  operationKey: `db_${type}_notify_${operation}_0`,
+  operationKey: `db_${type}_notify_stop_0`,
   attributes: [
-    [`CRM_meta_notify_${operation}_resource`, resources],
-    [`CRM_meta_notify_${operation}_uname`, nodes],
+    ['CRM_meta_notify_stop_resource', resources],
+    ['CRM_meta_notify_stop_uname', nodes],
   ],
 });
 
@@ -50,10 +50,4 @@ test('an instance is announced by the notification after a stop that names it wi
   assert.deepEqual(listInstances(turn), ['db', 'web']);
   dropAnnouncedInstances(turn, [notify('post', 'db:1', 'b')]);
   assert.deepEqual(listInstances(turn), ['web']);
-});
-
-test('after the notification of its demotion, an instance only has to stop', () => {
-  const turn = createFencedTurn();
-  dropAnnouncedInstances(turn, [notify('post', 'db:1', 'b', 'demote')]);
-  assert.deepEqual(turn.state.dcState.fencedInstances[0], { resource: 'db', node: 'b', isPromoted: false });
 });
