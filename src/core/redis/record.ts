@@ -10,7 +10,7 @@ export interface StoreRecord {
   /** That of the last promotion. The primary's mark has it, unless a full memory has refused that mark. */
   readonly generation: number;
   readonly primary: string;
-  /** The `run_id` of the promoted server. Any other process on that node is no primary, whatever it says. */
+  /** The `run_id` of the promoted server. Any other process on that node is no primary, even with that role. */
   readonly run?: string | undefined;
   /** Each listed node has had this mark. Without one, only `primary` can be promoted, with whatever keys it has. */
   readonly mark?: Mark | undefined;

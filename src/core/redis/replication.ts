@@ -5,7 +5,7 @@ import { compareMarks, type Mark } from './mark.ts';
 import { formatRecord, listNodes, type StoreRecord } from './record.ts';
 
 /**
- * The next mark of the primary. `last` is the one that it had at the monitor before. If the generation differs from that of the
+ * The next mark of the primary. `last` is its mark at the previous monitor. If the generation differs from that of the
  * record, the record must get it first.
  */
 export function planMark(

@@ -32,7 +32,7 @@ async function findObstacle(cib: XmlElement, place: Place): Promise<string | und
   return explainIdleMove({ cib, now: systemTime(), timeZone: localTimeZone }, place);
 }
 
-/** Prints the effect and the end of each such constraint of a resource. `name` is the one that the user has typed. */
+/** Prints the effect and the end of each such constraint of a resource. `name` is the typed name of the resource. */
 export async function reportMoveConstraints(
   session: Session,
   { resource, name }: Readonly<Record<'resource' | 'name', string>>,

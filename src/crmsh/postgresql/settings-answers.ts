@@ -22,7 +22,7 @@ export interface Change {
   readonly id: string;
   readonly server: string;
   readonly values: Values;
-  /** The former values of those that differ. */
+  /** The former values of the changed settings. */
   readonly former: Values;
 }
 

@@ -101,7 +101,7 @@ function findMissingPackage({ options, isInstalled }: Server): string | undefine
   return isInstalled('socat') ? undefined : 'socat';
 }
 
-/** A host with several networks connects from the address that its route has, whatever its name resolves to. */
+/** A host with several networks connects from the source address of its route, which can differ from the address of its name. */
 function readAddresses(
   { options, resolveName, findSourceAddress }: Server,
   nodes: readonly string[],

@@ -1,4 +1,4 @@
-/** A procedure waits for, and fails on, only the resources that it changes, and those that they need or carry. */
+/** A procedure waits for, and fails on, only the changed resources, their prerequisites and their dependents. */
 
 import { findServiceParts } from '../../core/cib/service-parts.ts';
 import {
