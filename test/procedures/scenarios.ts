@@ -65,6 +65,8 @@ interface Procedure {
   readonly prepare?: (trial: Trial, enter: () => Promise<unknown>, file: string) => Promise<unknown>;
   /** Besides that all services run. */
   readonly goal: (trial: Trial) => Readonly<Record<string, boolean>>;
+  /** A service outside the scope of the procedure. An event can take it down, and the procedure still succeeds. */
+  readonly bystander?: string;
   readonly isRepeatable?: boolean;
   readonly events?: typeof EVENTS;
 }
@@ -126,11 +128,13 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   switchover: {
     line: 'resource switchover web a',
     goal: trial => ({ 'the move': trial.cluster.locate('web').includes('a') }),
+    bystander: 'db',
     isRepeatable: true,
   },
   'switchover of a primary': {
     line: 'resource switchover db a',
     goal: trial => ({ 'the move': trial.listPrimaries().includes('a') }),
+    bystander: 'web',
     isRepeatable: true,
   },
   drain: {
@@ -202,6 +206,7 @@ export const sweep = (
         line,
         prepare = (_, enter) => enter(),
         goal,
+        bystander,
         isRepeatable,
         events = EVENTS,
       } = PROCEDURES[procedure];
@@ -213,7 +218,7 @@ export const sweep = (
         Object.entries(goal(trial)).flatMap(([part, isReached]) => (isReached ? [] : `without ${part}`));
       return {
         run: () => trial.runToEnd(`${line.replace('FILE', file)} --timeout 60s`),
-        inspect: result => trial.inspect(result, listMisses),
+        inspect: result => trial.inspect(result, listMisses, bystander),
         events: Object.fromEntries(
           Object.entries(events).map(([name, change]) => [name, () => change(trial)]),
         ),

@@ -42,6 +42,7 @@ for (const procedure of Object.keys(PROCEDURES))
 
 for (const [procedure, state, fault] of [
   ['drill of a service', 'an old constraint', /^maintenance mode at \d+ controller refresh/],
+  ['switchover of a primary', 'a bad patch', /^a lost host at 1 waiting for demote/],
   ['roll', 'one of three in standby', /^a lost host at \d+ reboot a/],
   ['roll', 'three nodes', /^a lost host at \d+ reboot a/],
 ] as const)

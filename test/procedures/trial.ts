@@ -94,11 +94,17 @@ export class Trial extends ProcedureSite {
     }
   }
 
-  async inspect(result: CommandResult | undefined, listMisses: () => readonly string[]): Promise<Inspection> {
+  async inspect(
+    result: CommandResult | undefined,
+    listMisses: () => readonly string[],
+    bystander?: string,
+  ): Promise<Inspection> {
     await this.endSuccessor();
     // No command can know of an event after its last look at the cluster.
     const isLate = this.#readsAtEvent === this.reads && this.injector.injected !== undefined;
-    const misses = isLate ? [] : [...listMisses(), ...this.listDown().map(id => `${id} is down`)];
+    const hasMetEvent = Object.hasOwn(this.injector.events, this.injector.injected ?? '');
+    const down = this.listDown().filter(id => id !== bystander || !hasMetEvent);
+    const misses = isLate ? [] : [...listMisses(), ...down.map(id => `${id} is down`)];
     this.cluster.run(REST_SECONDS * 1000);
     const configuration = this.readConfiguration();
     const hasTraces = /cli-(?:roll|drain|switchover|delete)/.test(configuration);
