@@ -17,6 +17,7 @@ import { watchJoins } from './checkers/joins.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/operations.ts';
 import { Outages } from './checkers/outages.ts';
 import { Plans } from './checkers/plans.ts';
+import { ProgressChecker } from './checkers/progress.ts';
 import { findRecoveryProblems } from './checkers/recovery.ts';
 import { RepeatedOrderChecker } from './checkers/repeated-orders.ts';
 import { type NodeReplies, SettledChecker } from './checkers/settled.ts';
@@ -173,6 +174,7 @@ class Simulation {
     world.addChecker(new DcChecker(world));
     world.addChecker(new DispatchChecker(world));
     world.addChecker(new RepeatedOrderChecker(world));
+    world.addChecker(new ProgressChecker(world));
     world.addChecker(new TicketChecker(world, facts.plans));
     world.addChecker(new GroupOrderChecker(world, settings.resources));
     world.addChecker(new ClientViewChecker(world, copyLimitsOf(settings)));

@@ -8,7 +8,7 @@
  */
 import { isTrue } from '../model/boolean.ts';
 import { isSameNodeName } from '../model/names.ts';
-import { attribute, child, type XmlElement } from '../xml/element.ts';
+import { attribute, child, withAttribute, withChildren, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
 export const findNodeState = (cib: XmlElement | undefined, node: string): XmlElement | undefined =>
@@ -45,6 +45,19 @@ export const isReturning = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'crmd') === 'online' &&
   attribute(nodeState, 'join') === 'down' &&
   attribute(nodeState, 'expected') === 'down';
+
+const LEFT_OUT = 'left_out';
+
+/** Only in the input of the DC's scheduler: the fenced node is back, but counts as offline until its services run elsewhere. */
+export const isMarkedAsLeftOut = (nodeState: XmlElement): boolean => isTrue(attribute(nodeState, LEFT_OUT));
+
+export function markAsLeftOut(cib: XmlElement, node: string): XmlElement {
+  const nodeState = findNodeState(cib, node);
+  const mark = (other: XmlElement) => (other === nodeState ? withAttribute(other, LEFT_OUT, 'true') : other);
+  const markIn = (section: XmlElement) =>
+    section.name === 'status' ? withChildren(section, section.children.map(mark)) : section;
+  return withChildren(cib, cib.children.map(markIn));
+}
 
 export const MANUAL_ORIGIN = 'manual_confirmation';
 /** The history of a fenced node is deleted by a later write. Until then only this origin shows that it has not left cleanly. */

@@ -1,4 +1,5 @@
 import { parseInteger } from '../base/integer.ts';
+import { isMarkedAsLeftOut } from '../cib/node-state.ts';
 import { readRemoteState } from '../cib/remote-states.ts';
 import { isTrue, parseBoolean } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
@@ -110,6 +111,13 @@ function checkWithFencing(draft: Draft, state: XmlElement, node: NodeDraft): boo
     node.pending = true;
   } else if (join !== 'member') {
     fenceNode(draft, node, 'peer was in an unknown state');
+  }
+
+  // A node that must be fenced again keeps its state, so that the fencing is planned as always.
+  if (isMarkedAsLeftOut(state) && !node.unclean) {
+    // Without `online` it gets no probe that a start would wait for. The reports of this input show it as pending.
+    node.pending = true;
+    return false;
   }
   return memberTime > 0;
 }

@@ -26,6 +26,14 @@ export function addActionAttributes(
   return synapses.every((synapse, i) => synapse === graph.synapses[i]) ? graph : { ...graph, synapses };
 }
 
+/** The instances for which a notification names this operation, such as `stop`. */
+export function listNotifiedPlaces(action: GraphAction, operation: string): readonly Place[] {
+  const [resources = [], nodes = []] = ['resource', 'uname'].map(
+    name => getActionAttribute(action, `CRM_meta_notify_${operation}_${name}`)?.match(/\S+/g) ?? [],
+  );
+  return resources.map((resource, i) => ({ resource, node: nodes[i] ?? '' }));
+}
+
 /** These end the service of a resource on its node. */
 export const ENDING_OPERATIONS: readonly string[] = ['stop', 'demote', 'migrate_to'];
 

@@ -1,5 +1,5 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
-import { hasLeftCleanly } from '../../cib/node-state.ts';
+import { hasLeftCleanly, isMarkedAsLeftOut } from '../../cib/node-state.ts';
 import { isMigration, isPending } from '../../operation-history/operation-record.ts';
 import {
   endsWithFailure,
@@ -93,6 +93,8 @@ function listJoiningNodes(resource: Resource): readonly Node[] {
   if (!isExclusive) return [];
   return cluster.nodes.filter(({ pending, kind, status: { nodeState } }) => {
     if (!pending || kind !== 'cluster' || nodeState === undefined) return false;
+    if (isMarkedAsLeftOut(nodeState)) return false;
+
     const isUnknown = attribute(nodeState, 'expected') === undefined && cluster.status.options.fencingEnabled;
     return attribute(nodeState, 'crmd') === 'online' || isUnknown;
   });

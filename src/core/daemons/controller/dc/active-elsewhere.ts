@@ -88,7 +88,7 @@ const isJoining = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'crmd') === 'online' && attribute(nodeState, 'join') !== 'member';
 
 /** The records of each instance. */
-function historiesOf(nodeState: XmlElement, id: string): readonly (readonly OperationRecord[])[] {
+export function historiesOf(nodeState: XmlElement, id: string): readonly (readonly OperationRecord[])[] {
   return listHistories(nodeState)
     .filter(resource => stripInstanceNumber(attribute(resource, 'id') ?? '') === id)
     .map(readOperationRecords);

@@ -6,6 +6,7 @@ import type { Place } from '../../../cib/note-fields.ts';
 import type { LoadReport } from '../../../cluster/load.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { ActiveTransition } from '../../../transition/active-transition.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import type { EffectId } from '../../contract.ts';
 
@@ -60,6 +61,10 @@ export interface DcState {
   readonly fencedNodes: ReadonlySet<NodeName>;
   /** See `fenced-instances.ts`. */
   readonly fencedInstances: readonly FencedInstance[];
+  /** The notifications before an action that have ended, see `announcements.ts`. */
+  readonly announcements: readonly GraphAction[];
+  /** By fenced node, see `recoveries.ts`. */
+  readonly recoveries: ReadonlyMap<NodeName, Recovery>;
   /** When the scheduler runs without a change, for example at the end of a `failure-timeout`. */
   readonly recheckAt: Instant | undefined;
   /** See `deletions.ts`. By the key of the request. */
@@ -80,6 +85,13 @@ export interface CarriedAction {
   readonly configuration: XmlElement;
   /** Whether the scheduler must run after the action. */
   readonly isAwaited: boolean;
+}
+
+interface Recovery {
+  /** The resources that were active on the node. */
+  readonly lost: readonly FencedInstance[];
+  /** When the scheduler gets the node at the latest. Absent until its join. */
+  readonly idleUntil: Instant | undefined;
 }
 
 /** Actions that have started together. */
@@ -139,6 +151,8 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   fencingRequests: new Map(),
   fencedNodes: new Set(),
   fencedInstances: [],
+  announcements: [],
+  recoveries: new Map(),
   awaitedFailCount: undefined,
   awaitedClearings: undefined,
   retryWriteAt: undefined,

@@ -18,12 +18,12 @@ function createFencedTurn() {
   return turn;
 }
 
-const notify = (type: string, resources: string, nodes: string) => ({
+const notify = (type: string, resources: string, nodes: string, operation = 'stop') => ({
   operation: 'notify',
-  operationKey: `db_${type}_notify_stop_0`,
+  operationKey: `db_${type}_notify_${operation}_0`,
   attributes: [
-    ['CRM_meta_notify_stop_resource', resources],
-    ['CRM_meta_notify_stop_uname', nodes],
+    [`CRM_meta_notify_${operation}_resource`, resources],
+    [`CRM_meta_notify_${operation}_uname`, nodes],
   ],
 });
 
@@ -50,4 +50,10 @@ test('an instance is announced by the notification after a stop that names it wi
   assert.deepEqual(listInstances(turn), ['db', 'web']);
   dropAnnouncedInstances(turn, [notify('post', 'db:1', 'b')]);
   assert.deepEqual(listInstances(turn), ['web']);
+});
+
+test('after the notification of its demotion, an instance only has to stop', () => {
+  const turn = createFencedTurn();
+  dropAnnouncedInstances(turn, [notify('post', 'db:1', 'b', 'demote')]);
+  assert.deepEqual(turn.state.dcState.fencedInstances[0], { resource: 'db', node: 'b', isPromoted: false });
 });

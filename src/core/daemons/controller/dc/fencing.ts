@@ -35,6 +35,7 @@ import type { FencingRequest } from './dc-state.ts';
 import { addFencedNode } from './fenced-instances.ts';
 import { clearFencingFailures, countFencingFailure } from './fencing-retries.ts';
 import { recheckAfterFencing } from './healing.ts';
+import { beginRecovery } from './recoveries.ts';
 import { completeAction } from './results.ts';
 import { abortTransition, requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -158,6 +159,11 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     unrecordedFencings: withEntry(unrecordedFencings, target, { incarnation, isManual }),
   });
 
+  // A host that is back after a manual confirmation may never have been off, so the starts wait for its probes.
+  const nodeState = findNodeState(turn.state.cib, target);
+  const isClusterNode = nodeState === undefined || !isRemoteState(nodeState);
+  if (isClusterNode && !isManual && !isRecordedAsFenced(nodeState)) beginRecovery(turn, target);
+
   // A request of the DC continues its own transition. The fencing deletes the history of the target, so the DC first keeps its
   // clone instances for the notifications. Any other fencing needs a new transition, which recovers the services, unless the CIB
   // has the target as fenced already.
@@ -165,7 +171,7 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   if (requests.some(request => request.target === target)) {
     addFencedNode(turn, target);
     recheckAfterFencing(turn);
-  } else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target))) {
+  } else if (!isRecordedAsFenced(nodeState)) {
     requestTransition(turn, `${target} was fenced`);
   }
 }

@@ -23,6 +23,7 @@ import { getDcState, hasJoined, log, send, type Turn, updateDcState } from '../t
 import type { DcState, Join } from './dc-state.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { clearFencingFailures } from './fencing-retries.ts';
+import { limitRecovery } from './recoveries.ts';
 import { failActionsOn } from './results.ts';
 import { adoptActions, listRecordedOrders, replaceRunningActions } from './running-actions.ts';
 import { requestTransition } from './transition-requests.ts';
@@ -107,6 +108,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
 
   countRecordedFailures(turn, from);
   clearFencingFailures(turn, from);
+  limitRecovery(turn, from);
   replaceRunningActions(turn, from, message.running);
 }
 

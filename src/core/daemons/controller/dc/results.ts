@@ -30,6 +30,7 @@ import {
 import type { GraphAction } from '../../../transition/graph.ts';
 import { isDelayedAction } from '../long-delay.ts';
 import { getDcState, getTransition, log, type Turn, updateDcState } from '../turn.ts';
+import { dropUsedAnnouncements, recordAnnouncement } from './announcements.ts';
 import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
 import type { DcState } from './dc-state.ts';
@@ -174,7 +175,10 @@ export function handleAcknowledgement(turn: Turn, from: NodeName, key: string, o
   if (action === undefined) return;
 
   completeAction(turn, action.id, { failed: outcome.kind === 'lost' });
-  if (outcome.kind !== 'lost') return;
+  if (outcome.kind !== 'lost') {
+    recordAnnouncement(turn, action);
+    return;
+  }
 
   const reason = `${action.operationKey} on ${from} was lost: ${outcome.reason}`;
   log(turn, 'warning', reason);
@@ -189,6 +193,7 @@ export function completeAction(turn: Turn, id: number, outcome: { readonly faile
     activeTransition: recordResult(dcState.activeTransition, id, outcome),
     actionDeadlines: withoutEntry(dcState.actionDeadlines, id),
   });
+  dropUsedAnnouncements(turn, id);
 }
 
 /** Actions with a higher priority than the failed one continue. */

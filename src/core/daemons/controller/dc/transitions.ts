@@ -43,6 +43,7 @@ import {
   updateDcState,
   writeCib,
 } from '../turn.ts';
+import { skipAnnouncements } from './announcements.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { markMovesByChecks } from './check-moves.ts';
 import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
@@ -60,6 +61,12 @@ import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { recallQueuedOrders } from './queues.ts';
+import {
+  completeRecoveries,
+  enforceRecoveryLimits,
+  leaveOutReturnedNodes,
+  recoveryDeadlines,
+} from './recoveries.ts';
 import { applyPseudoActions } from './remote-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
@@ -83,6 +90,7 @@ export function continueDcWork(turn: Turn): void {
   enforceFencingTimeouts(turn);
   retryDueFencings(turn);
   enforceJoinLimits(turn);
+  enforceRecoveryLimits(turn);
 
   // An action can change the node states. So the CIB is brought up to date again before each further action.
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
@@ -330,7 +338,8 @@ function runScheduler(turn: Turn): void {
 function createSchedulerInput(turn: Turn): XmlElement {
   const withoutEndedShields = dropEndedShields(turn);
   const withQuorumLoss = addQuorumLoss(turn.state, withoutEndedShields);
-  return addFencedInstances(withQuorumLoss, getDcState(turn).fencedInstances);
+  const withFencedInstances = addFencedInstances(withQuorumLoss, getDcState(turn).fencedInstances);
+  return leaveOutReturnedNodes(turn, withFencedInstances);
 }
 
 const findEarliestRun = ({ notBefore, awaitedFailCount, awaitedClearings }: DcState): Instant =>
@@ -364,8 +373,12 @@ export function startTransition(
     return;
   }
 
+  // The graph lacks a returned node that is no longer left out.
+  completeRecoveries(turn, graph);
+  if (getDcState(turn).transitionRequest !== undefined) return;
+
   // A previous transition has only long actions left, which the new one carries on (invariant 3).
-  const numbered = { ...markActions(turn, graph), id: transition };
+  const numbered = { ...markActions(turn, skipAnnouncements(turn, graph)), id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
   const { activeTransition, started } =
@@ -425,6 +438,7 @@ export function dcDeadlines(state: ControllerState): readonly (Instant | undefin
     ...listFencingRetries(state),
     dcState.stallDeadline,
     ...joinDeadlines(state),
+    ...recoveryDeadlines(state),
     dcState.retryWriteAt,
     dcState.majorityAwaitedUntil,
     mayRun ? findEarliestRun(dcState) : undefined,
