@@ -1,14 +1,16 @@
 /** The page of the recipes, from their definitions. */
 import { listChecks, listInherent } from '../../src/core/crm-language/recipes/conditions.ts';
 import { describeNeed, type Template } from '../../src/core/crm-language/recipes/definition.ts';
+import { listShownParameters } from '../../src/core/crm-language/recipes/variables.ts';
 import { SCRIPTS } from '../../src/crmsh/commands/script.ts';
 import { escapeText, formatBullets, formatTable } from './markdown.ts';
 
 const formatList = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [title, formatBullets(lines.map(escapeText))];
 
-function listParagraphs([name, { summary, conditions, parameters }]: [string, Template]): readonly string[] {
-  const rows = Object.entries(parameters).map(([key, parameter]) => [
+function listParagraphs([name, template]: [string, Template]): readonly string[] {
+  const { summary, conditions } = template;
+  const rows = listShownParameters(template).map(([key, parameter]) => [
     `\`${key}\``,
     escapeText(parameter.help),
     escapeText(describeNeed(parameter)),

@@ -121,7 +121,7 @@ async function typeMistakes({ page }: Scene): Promise<void> {
 
   const preview = page.getByRole('region', { name: 'Its configuration' });
   await fill(page, 'Systemd unit', 'shop');
-  await preview.getByText(/primitive shop-ip .* ip=IP .*systemd:shop/s).waitFor();
+  await preview.getByText(/systemd:shop.*group shop shop-unit/s).waitFor();
   await fill(page, 'Address', '192.0.2');
   await press(page, 'Next');
   await page.getByRole('alert').getByText('Correct the marked fields: Address').waitFor();

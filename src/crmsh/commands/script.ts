@@ -8,6 +8,7 @@ import {
 } from '../../core/crm-language/recipes/definition.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { parseValues, readValues } from '../../core/crm-language/recipes/values.ts';
+import { listShownParameters } from '../../core/crm-language/recipes/variables.ts';
 import { hostTime } from '../../system/clock.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
 import { loadRecipe } from '../cib/load.ts';
@@ -92,7 +93,7 @@ function showScript(session: Session, name = ''): boolean {
   if (template === undefined) return session.error(`unknown script "${name}"; "script list" lists all`);
   session.writeLine(`${name}: ${template.summary}\n\nParameters:`);
   session.writeLine(`  ${'id'.padEnd(14)} id of the resource (default: ${getDefaultId(name)})`);
-  for (const [key, parameter] of Object.entries(template.parameters))
+  for (const [key, parameter] of listShownParameters(template))
     session.writeLine(`  ${key.padEnd(14)} ${parameter.help} (${describeNeed(parameter)})`);
 
   const sections = {

@@ -119,10 +119,19 @@ export function expandRecipes(cib: XmlElement, { lines, statements, isOffline }:
     statements: due,
     problems,
     recipes: new Map(applied.map(({ recipe, text }) => [identifyLine(recipe), withoutSecrets(text, recipe)])),
-    notes: applied.flatMap(({ recipe, notes }) => notes.map(note => `line ${recipe.line}: ${note}`)),
+    notes: formatNotes(applied),
     setUps: missing.map(({ recipe }) => formatRunCommand(recipe)),
     postponedIds: new Set(postponed.flatMap(({ element }) => idOf(element) ?? [])),
   };
+}
+
+/** Each text once, after the numbers of all lines that it concerns. */
+function formatNotes(expansions: readonly Expansion[]): readonly string[] {
+  const notes = expansions.flatMap(({ recipe, notes }) => notes.map(text => ({ text, line: recipe.line })));
+  return [...Map.groupBy(notes, ({ text }) => text)].map(([text, uses]) => {
+    const lines = uses.map(({ line }) => line);
+    return `${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}: ${text}`;
+  });
 }
 
 const joinStatements = (

@@ -8,6 +8,7 @@ import type { Values } from '../../core/crm-language/recipes/parameter-types.ts'
 import { TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { TERMINAL_RECIPES } from '../../core/crm-language/recipes/terminal-recipes.ts';
 import { parseValues } from '../../core/crm-language/recipes/values.ts';
+import { isVariableKey } from '../../core/crm-language/recipes/variables.ts';
 import { quote, quoteIfNeeded } from '../../core/crm-language/words.ts';
 import { HIDDEN_VALUE, hideInText, hideValue } from '../../core/model/secrets.ts';
 
@@ -36,7 +37,9 @@ export function parseRecipeLine({ words, line }: Statement): RecipeLine | Syntax
 }
 
 const listOperands = ({ values }: RecipeLine): readonly string[] =>
-  Object.entries(values).map(([key, value]) => `${key}=${quoteIfNeeded(hideValue(key, value))}`);
+  Object.entries(values).map(
+    ([key, value]) => `${key}=${quoteIfNeeded(isVariableKey(key) ? HIDDEN_VALUE : hideValue(key, value))}`,
+  );
 
 /** The same for two lines that differ only in their layout, in the order of their values, or in a secret. */
 export const identifyLine = (recipe: RecipeLine): string =>
@@ -47,12 +50,19 @@ export const formatRunCommand = (recipe: RecipeLine): string =>
 
 const formatPlaceholder = (key: string): string => `"${HIDDEN_VALUE}{${key}}"`;
 
-/** Each account can read the record. So its statements only name a value with a secret, and the line supplies it. */
+const ASSIGNMENT = /([\w-]+)=(?:"(?:[^"\\]|\\.)*"|[^\s"]+)/g;
+
+/**
+ * Each account can read the record. So its statements only name a value with a secret, and the line supplies it.
+ * A variable is found by its name: a value such as `true` also stands in other places of the statements.
+ */
 export function withoutSecrets(text: string, { values }: RecipeLine): string {
-  let hidden = text;
+  let hidden = text.replace(ASSIGNMENT, (whole, key: string) =>
+    isVariableKey(key) ? `${key}=${formatPlaceholder(key)}` : whole,
+  );
   for (const [key, written] of Object.entries(values)) {
     const value = written.trim();
-    if (hideValue(key, value) === value) continue;
+    if (isVariableKey(key) || hideValue(key, value) === value) continue;
     for (const spelling of [quote(value), value])
       hidden = hidden.replaceAll(`=${spelling}`, `=${formatPlaceholder(key)}`);
   }
@@ -61,6 +71,7 @@ export function withoutSecrets(text: string, { values }: RecipeLine): string {
 
 export const withSecrets = (text: string, { values }: RecipeLine): string =>
   Object.entries(values).reduce(
-    (filled, [key, value]) => filled.replaceAll(formatPlaceholder(key), () => quote(value.trim())),
+    (filled, [key, value]) =>
+      filled.replaceAll(formatPlaceholder(key), () => quote(isVariableKey(key) ? value : value.trim())),
     text,
   );

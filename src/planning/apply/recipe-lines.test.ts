@@ -5,7 +5,7 @@ import { listObjects } from '../../core/crm-language/objects.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { REDIS } from '../../core/crm-language/recipes/redis.ts';
 import { fillNamedTemplate, fillTemplate } from '../../core/crm-language/recipes/templates.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { formatText } from '../change.ts';
@@ -81,6 +81,39 @@ test('the record has no secret of a line, and a new secret takes effect', () => 
   assert.equal(
     formatXml(apply(applied, ...format('marlin'))),
     formatXml(applied).replaceAll('swordfish', 'marlin'),
+  );
+});
+
+test('the record has no value of a variable, and a new value changes only that variable', () => {
+  const format = (debug: string, greeting: string): string =>
+    `${SHOP} env-DEBUG=${debug} env-GREETING='${greeting}' env-WORKERS=1 env-EMPTY=`;
+  const listValues = (cib: XmlElement): readonly string[] =>
+    [...walk(cib)].flatMap(part =>
+      attribute(part, 'name')?.startsWith('env-') ? attribute(part, 'value') : [],
+    );
+
+  const greeting = ' "swordfish" $& 100% {id} \\ ü ';
+  const applied = apply(EMPTY, format('true', greeting));
+  assert.deepEqual(listValues(applied), ['true', greeting, '1', '']);
+  assert.doesNotMatch(JSON.stringify([...readRecipeRecord(applied)]), /swordfish|DEBUG=true|WORKERS=1/);
+  assert.equal(formatXml(apply(applied, format('true', greeting))), formatXml(applied));
+
+  const changed = apply(applied, format('false', 'marlin'));
+  assert.equal(formatXml(changed), formatXml(apply(EMPTY, format('false', 'marlin'))));
+  assert.deepEqual(readRecipeRecord(changed), readRecipeRecord(applied));
+});
+
+test('each condition is printed once, with the lines that it concerns', () => {
+  const lines = [
+    'script application id=a unit=a self-heal=false',
+    'script application id=b unit=b copies=2',
+    'script application id=c unit=c self-heal=false',
+    'script application id=d unit=d self-heal=false storage=external',
+  ];
+  const { notes } = mergeFile(EMPTY, { text: lines.join('\n') });
+  assert.deepEqual(
+    notes.map(note => note.split(' ', 7).join(' ')),
+    ['lines 1, 3: Files on a local', 'line 2: Use copies only for a'],
   );
 });
 

@@ -2,9 +2,12 @@
 import { DATABASE } from '../../../src/core/crm-language/recipes/database.ts';
 import type { Template } from '../../../src/core/crm-language/recipes/definition.ts';
 
+/** Without the parameters that exclude others. */
 export const createExampleValues = ({ parameters }: Template): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(parameters).map(([key, { default: preset, type }]) => [key, preset ?? type.example]),
+    Object.entries(parameters)
+      .filter(([, { excludes }]) => excludes === undefined)
+      .map(([key, { default: preset, type }]) => [key, preset ?? type.example]),
   );
 
 /** `database` needs one of its optional parameters. */

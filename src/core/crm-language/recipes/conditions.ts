@@ -12,6 +12,8 @@ export interface InherentCondition {
   readonly text: string;
   /** Why the product can neither check nor remove it. A whole sentence. */
   readonly reason: string;
+  /** Whether it matters with these values of the recipe. By default, it always does. */
+  readonly concerns?: (values: ReadonlyMap<string, string>) => boolean;
 }
 
 export type Condition = Check | InherentCondition;
@@ -20,9 +22,16 @@ export const check = (...harms: readonly Harm[]): readonly Condition[] => harms.
 
 const formatInherent = ({ text, reason }: InherentCondition): string => `${text} ${reason}`;
 
-/** The conditions that the user has to read before the change. */
-export const listInherent = (conditions: readonly Condition[] = []): readonly string[] =>
-  conditions.flatMap(condition => ('harm' in condition ? [] : formatInherent(condition)));
+/** The conditions that the user has to read before the change. With `values`, only those that concern them. */
+export const listInherent = (
+  conditions: readonly Condition[] = [],
+  values?: ReadonlyMap<string, string>,
+): readonly string[] =>
+  conditions.flatMap(condition => {
+    if ('harm' in condition) return [];
+    const isIdle = values !== undefined && condition.concerns?.(values) === false;
+    return isIdle ? [] : formatInherent(condition);
+  });
 
 /** Each text continues "It is refused if". */
 export const listChecks = (conditions: readonly Condition[] = []): readonly string[] =>

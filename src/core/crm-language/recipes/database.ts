@@ -87,9 +87,8 @@ export const DATABASE: Recipe = {
     },
   },
   derive,
-  text: formatDatabase('{id}-ip {id}-server'),
-  variant: {
-    parameter: 'device',
-    text: `${formatFileSystem('{id}-files')}\n${formatDatabase('{id}-files {id}-ip {id}-server')}`,
-  },
+  text: values =>
+    values.has('device')
+      ? `${formatFileSystem('{id}-files')}\n${formatDatabase('{id}-files {id}-ip {id}-server')}`
+      : formatDatabase('{id}-ip {id}-server'),
 };

@@ -1,7 +1,7 @@
 /** The form of a recipe. `templates.ts` lists all recipes. */
 import type { Failure } from '../../base/failure.ts';
 import type { GatePlace } from '../../model/gate-agent.ts';
-import type { Condition, InherentCondition } from './conditions.ts';
+import type { Condition } from './conditions.ts';
 import type * as types from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
 
@@ -32,10 +32,13 @@ export interface Template {
   readonly conditions?: readonly Condition[];
   /** Every template also has the parameter `id`: the id of its resource, by default the name of the template. */
   readonly parameters: Readonly<Record<string, TemplateParameter>>;
-  /** Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line. */
-  readonly text: string;
-  /** Another text, if this optional parameter has a value. */
-  readonly variant?: { readonly parameter: string; readonly text: string };
+  /** It takes the values `env-NAME`. `{variables}` stands for them in the text, among the parameters of the unit. */
+  readonly takesVariables?: true;
+  /**
+   * Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line.
+   * A function chooses the statements by the parameters that have a value.
+   */
+  readonly text: string | ((values: ReadonlyMap<string, string>) => string);
   /** Refuses values that do not fit together, and computes further ones. `script verify` also works without a cluster. */
   readonly derive?: (
     values: ReadonlyMap<string, string>,
@@ -51,8 +54,6 @@ export interface RecipeParameter extends TemplateParameter {
   readonly isUsual?: true;
   /** The form proposes its value as the id. */
   readonly givesName?: true;
-  /** One of the recipe's conditions, which matters only if this parameter has a value. */
-  readonly condition?: InherentCondition;
   /** Replaces `noteWithoutValue`, which names commands of the shell. */
   readonly noteInForm?: string;
 }

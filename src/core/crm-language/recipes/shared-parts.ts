@@ -54,6 +54,7 @@ export const DISK_CHECKS = check(
 export const ONLY_THE_CLUSTER_MOUNTS: InherentCondition = {
   text: 'Mount the disk by hand only while the service is stopped, and unmount it before the start.',
   reason: 'Two mounts destroy the file system, and a host cannot see the mount of another.',
+  concerns: values => values.has('device'),
 };
 
 /** An optional disk of the service itself. */
@@ -65,7 +66,6 @@ export const DISK = {
       'shared disk with its file system, by its name in /dev/disk/by-id',
     ),
     needs: ['directory', 'fstype'],
-    condition: ONLY_THE_CLUSTER_MOUNTS,
   },
   directory: {
     ...optional(types.MOUNT_POINT, 'Mount point', 'mount point of that disk'),

@@ -85,9 +85,10 @@ export const STATELESS: Recipe = {
       default: '1s',
     },
   },
+  takesVariables: true,
   derive,
   // The carrier outweighs the check, and the check a stickiness of 1. A larger default of the cluster would keep the address with a broken program.
-  text: `primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal=true early-monitor=true \\
+  text: `primitive {id}-unit systemd:{unit} params {variables} meta verify-stop=true self-heal=true early-monitor=true \\
   check-url={check-url} check-address={check-address} check-timeout={check-timeout} check-attribute={id}-serves \\
   op start timeout=100s op stop timeout=100s op monitor interval=500ms timeout=30s
 clone {id} {id}-unit

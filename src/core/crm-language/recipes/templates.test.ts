@@ -68,6 +68,54 @@ test('an application mounts its file system first, and sets self-heal on nothing
   assert.deepEqual(text.match(/(?<=^\w+ )\S+(?=.*self-heal)/gm), ['shop-ip', 'shop-carrier-watch']);
 });
 
+const fillWithoutAddress = values => fillApplication({ ip: '', ...values });
+const listHeads = (text: string): readonly string[] => text.match(/^(?:primitive \S+|[a-z].*)/gm);
+
+test('an application without an address has no watch of a cable', () => {
+  assert.deepEqual(listHeads(fillWithoutAddress({}).text), ['primitive shop-unit', 'group shop shop-unit']);
+
+  const { text } = fillWithoutAddress({ device: '/dev/drbd0', directory: '/srv', fstype: 'xfs' });
+  assert.equal(listHeads(text).at(-1), 'group shop shop-files shop-unit');
+  assert.match(fillWithoutAddress({ nic: 'eth0' }).message, /needs values for: ip /);
+});
+
+test('copies are a clone of the unit, which heals itself and leaves its files behind', () => {
+  const { text, notes } = fillWithoutAddress({ copies: '2', 'check-url': 'http://localhost/' });
+  assert.deepEqual(listHeads(text), ['primitive shop-unit', 'clone shop shop-unit meta clone-max=2']);
+  assert.match(text, /systemd:shop meta verify-stop=true self-heal=true check-url=\S+ storage=external /);
+  assert.deepEqual(notes, []);
+  assert.match(fillWithoutAddress({ copies: '2', 'self-heal': 'false' }).text, /self-heal=false/);
+});
+
+test('copies exclude an address and a disk', () => {
+  const disk = { device: '/dev/drbd0', directory: '/srv', fstype: 'xfs' };
+  assert.match(fillApplication({ copies: '2' }).message, /cannot use copies together with ip, because/);
+  assert.match(fillWithoutAddress({ copies: '2', ...disk }).message, /copies together with device, because/);
+  assert.match(fillWithoutAddress({ copies: '0' }).message, /cannot use "0" for copies/);
+});
+
+test('each recipe with a unit passes its variables to that unit, and no other takes one', () => {
+  for (const [name, template] of Object.entries(TEMPLATES)) {
+    const values = createSafeValues(template);
+    const { text, message } = fillTemplate(name, template, { ...values, 'env-A': ' b ', 'env-C': '' });
+    if (fillTemplate(name, template, values).text.includes(' systemd:'))
+      assert.match(text ?? message, / systemd:\S+ params env-A=" b " env-C="" /, name);
+    else assert.match(message, /has no parameter env-A/, name);
+  }
+});
+
+test('the refusal of a variable lacks its value', () => {
+  for (const values of [
+    { 'env-DB-KEY': 'swordfish' },
+    { 'env-': 'swordfish' },
+    { 'env-KEY': 'swordfish\n' },
+  ]) {
+    const { message } = fillApplication(values);
+    assert.match(message, /^application cannot use .*env-/);
+    assert.doesNotMatch(message, /swordfish/);
+  }
+});
+
 test('an application refuses a part of a file system, and a path as its unit', () => {
   assert.match(fillApplication({ directory: '/srv' }).message, /needs values for: device .*, fstype /);
   assert.match(fillApplication({ unit: '/etc/shop.service' }).message, /cannot use "\S+" for unit/);

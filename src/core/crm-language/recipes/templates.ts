@@ -22,6 +22,7 @@ import {
 } from './shared-parts.ts';
 import { STATELESS } from './stateless.ts';
 import { readPartialValues, readValues } from './values.ts';
+import { checkVariables, isVariableKey, splitVariables } from './variables.ts';
 
 export const TEMPLATES: Readonly<Record<string, Recipe>> = {
   application: APPLICATION,
@@ -154,8 +155,9 @@ group {id} {id}-ip {id}-server`,
     summary: 'the load balancer HAProxy with an address',
     conditions: [...check('boot-start', 'taken-unit'), ...ADDRESS_CHECKS],
     parameters: ADDRESS,
+    takesVariables: true,
     text: `${OWN_ADDRESS}
-primitive {id}-server systemd:haproxy meta verify-stop=true self-heal=true \\
+primitive {id}-server systemd:haproxy params {variables} meta verify-stop=true self-heal=true \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
@@ -201,10 +203,13 @@ export function fillTemplate(
   cluster?: TargetCluster,
 ): FilledTemplate {
   const { parameters, derive, conditions } = template;
-  const given = readValues(name, parameters, written);
+  const { variables, others } = splitVariables(template, written);
+  const given = readValues(name, parameters, others);
   if (isExpectedFailure(given)) return given;
+  const refusal = checkVariables(name, variables);
+  if (refusal !== undefined) return refusal;
 
-  const ownValues = new Map([['id', name], ...given]);
+  const ownValues = new Map([['id', name], ...given, ...variables]);
   const derived = derive?.(ownValues, cluster) ?? { values: {} };
   if (isExpectedFailure(derived)) return derived;
   const values = new Map([...ownValues, ...Object.entries(derived.values)]);
@@ -213,7 +218,7 @@ export function fillTemplate(
   return {
     ok: true,
     text: formatText(template, values),
-    conditions: listInherent(conditions),
+    conditions: listInherent(conditions, values),
     notes: [...notes, ...(derived.notes ?? [])],
   };
 }
@@ -226,21 +231,23 @@ export const listNotesWithoutValue = (
     noteWithoutValue === undefined || values.has(key) ? [] : insertValues(noteWithoutValue, values),
   );
 
-/** The text for a form that is not complete yet. A required value that is missing or wrong stands there as its name in capitals. */
+/** The text for a form that is not complete yet. A value that is missing or wrong stands there as its name in capitals. */
 export function sketchTemplate(name: string, written: types.Values, cluster?: TargetCluster): string {
   const template = lookUp(TEMPLATES, name);
   if (template === undefined) return '';
 
-  const { values: given, missing } = readPartialValues(name, template.parameters, written);
-  const values = new Map([['id', name], ...given, ...missing.map(key => [key, key.toUpperCase()] as const)]);
+  const { values: given, missing, mistakes } = readPartialValues(name, template.parameters, written);
+  const gaps = [...missing, ...mistakes.keys()].map(key => [key, key.toUpperCase()] as const);
+  const values = new Map([['id', name], ...given, ...gaps, ...splitVariables(template, written).variables]);
   const derived = template.derive?.(values, cluster) ?? { values: {} };
   const further = isExpectedFailure(derived) ? [] : Object.entries(derived.values);
   return formatText(template, new Map([...values, ...further]));
 }
 
 function formatText(template: Template, values: ReadonlyMap<string, string>): string {
-  const { variant } = template;
-  const { text } = variant !== undefined && values.has(variant.parameter) ? variant : template;
+  const chosen = typeof template.text === 'string' ? template.text : template.text(values);
+  const variables = [...values.keys()].filter(isVariableKey).map(key => ` ${key}={${key}}`);
+  const text = chosen.replace(' {variables}', () => variables.join(''));
   return `${insertValues(dropPartsWithoutValue(text, values), values)}\n`;
 }
 

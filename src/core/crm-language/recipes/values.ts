@@ -11,6 +11,8 @@ export interface TemplateParameter {
   readonly isOptional?: true;
   /** Optional parameters that become required with this one. */
   readonly needs?: readonly string[];
+  /** Optional parameters that cannot be used with this one. Each reason continues "because". */
+  readonly excludes?: Readonly<Record<string, string>>;
   /** The effect of leaving this parameter out. `{name}` stands for a parameter. */
   readonly noteWithoutValue?: string;
 }
@@ -86,6 +88,11 @@ export function readPartialValues(recipe: string, ownParameters: Parameters, wri
       Object.assign(implied, type.imply?.(text));
     }
   }
+
+  for (const key of values.keys())
+    for (const [other, reason] of Object.entries(parameters[key]?.excludes ?? {}))
+      if (values.has(other))
+        mistakes.set(key, `${recipe} cannot use ${key} together with ${other}, because ${reason}`);
   return { values, mistakes, missing: listMissing(parameters, values) };
 }
 

@@ -73,10 +73,12 @@ test('the note about a value that is left out names its field, and no command', 
       assert.equal(noteInForm === undefined, noteWithoutValue === undefined, key);
 });
 
-test('the condition of a parameter is one of its recipe, so that the shell shows it too', () => {
-  for (const { parameters, conditions = [] } of Object.values(TEMPLATES))
-    for (const { condition } of Object.values(parameters))
-      assert.ok(condition === undefined || conditions.includes(condition), condition);
+test('copies need no note about a retry, and are a mistake beside an address', () => {
+  const form = readApplication({ unit: 'shop', copies: '2' });
+  assert.deepEqual([...form.mistakes], []);
+  assert.deepEqual(rewordNotes(form, fillNamedTemplate(form.name, form.values).notes), []);
+
+  assert.match(readApplication({ ...SHOP, copies: '2' }).mistakes.get('copies'), /together with ip/);
 });
 
 for (const [name, recipe] of Object.entries(TEMPLATES))

@@ -63,22 +63,27 @@ export function readForm({ kind, isAlternative, typed }: Entries): ServiceForm {
   const partial = readPartialValues(name, recipe.parameters, values);
 
   const mistakes = Object.entries(fields).flatMap(([key, { type }]): readonly [string, string][] => {
-    if (partial.mistakes.has(key))
+    // A valid value is a mistake only because another one excludes it.
+    const mistake = partial.mistakes.get(key);
+    if (mistake !== undefined && partial.values.has(key)) return [[key, mistake]];
+    if (mistake !== undefined)
       return [
         [key, type.explain?.(given[key] ?? '') ?? `Expected ${type.expected}, such as ${type.example}`],
       ];
     return partial.missing.includes(key) ? [[key, `Needs a value, such as ${type.example}`]] : [];
   });
 
-  const conditions = listConditions(recipe, partial.values);
+  const conditions = listInherent(recipe.conditions, partial.values);
   return { name, recipe, fields, values, mistakes: new Map(mistakes), conditions };
 }
 
 /** Words the notes of the filled recipe for a user who has the form, and no shell. */
-export function rewordNotes({ recipe, values }: ServiceForm, notes: readonly string[]): readonly string[] {
-  const forShell = listNotesWithoutValue(recipe, new Map(Object.entries(values)));
+export function rewordNotes(form: ServiceForm, notes: readonly string[]): readonly string[] {
+  const { recipe } = form;
+  const { values } = readPartialValues(form.name, recipe.parameters, form.values);
+  const forShell = listNotesWithoutValue(recipe, values);
   const forForm = Object.entries(recipe.parameters).flatMap(([key, { noteInForm = [] }]) =>
-    Object.hasOwn(values, key) ? [] : noteInForm,
+    values.has(key) ? [] : noteInForm,
   );
   return [...forForm, ...notes.filter(note => !forShell.includes(note))];
 }
@@ -88,15 +93,4 @@ function proposeId({ parameters }: Recipe, given: Values): string | undefined {
   const [key = '', parameter] = Object.entries(parameters).find(([, { givesName }]) => givesName) ?? [];
   const value = parameter?.type.read(given[key] ?? '', given) ?? '';
   return ID.read(value.replace(/\.service$/, '').replaceAll('@', '-'), {});
-}
-
-function listConditions(
-  { conditions = [], parameters }: Recipe,
-  values: ReadonlyMap<string, string>,
-): readonly string[] {
-  const idle = Object.entries(parameters).flatMap(([key, { condition }]) =>
-    values.has(key) ? [] : [condition],
-  );
-  const relevant = conditions.filter(condition => !idle.some(other => other === condition));
-  return listInherent(relevant);
 }
