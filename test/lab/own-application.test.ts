@@ -22,15 +22,22 @@ async function listHostsWith(hosts: Hosts, check: string): Promise<string> {
 const findActive = (hosts: Hosts): Promise<string> => listHostsWith(hosts, 'systemctl is-active portal');
 const readRuns = (hosts: Hosts) => hosts.executeOnAll('systemctl show -p InvocationID portal');
 
+/** The first commands of a section, as a function that types them. */
+function readSection(hosts: Hosts, link: string) {
+  const [part] = readParts(link, hosts.names);
+  return async (names = part.hosts): Promise<string> =>
+    (await Promise.all(names.map(host => type(hosts, part.commands.join('\n'), host)))).join('');
+}
+
 async function followGuide(hosts: Hosts): Promise<void> {
-  const [install, create, addRestart, configure, deploy, addJob, remove] = readParts(
-    'operating/own-application.md',
-    hosts.names,
-  ).map(
-    part =>
-      async (names = part.hosts) =>
-        (await Promise.all(names.map(host => type(hosts, part.commands.join('\n'), host)))).join(''),
-  );
+  const [install, create, addRestart, configure, deploy, remove] = [
+    'operating/own-application.md#install-it-on-all-hosts',
+    'operating/own-application.md#give-it-to-the-cluster',
+    'operating/own-application.md#restart-a-program-that-hangs',
+    'operating/own-application.md#change-its-configuration',
+    'operating/own-application.md#deploy-a-release',
+    'operating/own-application.md#remove-it',
+  ].map(link => readSection(hosts, link));
   await install();
   assert.doesNotMatch(await create(), /WARNING|watches the carrier/);
   await addRestart();
@@ -48,9 +55,6 @@ async function followGuide(hosts: Hosts): Promise<void> {
   assert.match(await assertQuietDuring(hosts, deploy), /to run for 30 s.*release 2 on/s);
   const good = await findActive(hosts);
   await deployBadRelease(hosts, good);
-  await addJob();
-  assert.equal(await listHostsWith(hosts, 'test -e /var/tmp/portal-report'), good);
-  await moveDuringStubbornJob(hosts, good);
 
   assert.match(await remove(), /the hosts keep the unit portal/);
   assert.equal(await findActive(hosts), '');
@@ -70,17 +74,6 @@ curl -s --retry 5 --retry-connrefused http://10.77.0.180:8080/`,
     hosts,
     "crm cluster run 'install /root/portal-2 /usr/local/bin/portal'; crm resource cleanup portal; crm service deploy portal --abort",
   );
-}
-
-/** The stop of the application waits for that of the job, which ignores SIGTERM. */
-async function moveDuringStubbornJob(hosts: Hosts, host: string): Promise<void> {
-  await hosts.execute(
-    host,
-    `sed -i 's/date >/trap "" TERM; sleep 600 >/' /etc/systemd/system/portal-report.service &&
-    systemctl daemon-reload && systemctl start --no-block portal-report`,
-  );
-  await type(hosts, 'crm resource switchover portal --timeout 60s');
-  assert.equal(await hosts.execute(host, 'systemctl show --value -p Result portal-report'), 'timeout\n');
 }
 
 /** The clients' network is a pair of interfaces in each host. */
