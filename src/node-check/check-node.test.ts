@@ -27,6 +27,8 @@ import { formatFinding } from '../planning/risks/finding.ts';
 const SECRET = `${OCF} params key="lrm://"`;
 const EXPORTED = `primitive volumes LVM-activate\n${MOUNT} device=/dev/nfs/files\nprimitive nfs nfsserver nfs_shared_infodir=@/data/state
 primitive export exportfs directory=@/data/projects\ngroup site volumes files nfs export`;
+const CONTAINER = 'primitive shop ocf:heartbeat:podman params image="localhost/shop"';
+const PODMAN = 'ln -s ../site/shop ocf/resource.d/heartbeat/podman; script bin/podman';
 const BAN = '\nlocation never shop -inf: node2';
 const ACTIVE = 'unit ActiveState=active';
 const secret = signed =>
@@ -63,6 +65,11 @@ testFindings([
   ['a missing secret', SECRET, '', /the secret key is missing/],
   ['a damaged secret', SECRET, secret('b'), /the secret key is damaged/],
   ['a sound secret', SECRET, secret('a'), NONE],
+  ['a secret that ends with a blank', SECRET, secret("'a '"), NONE],
+  ['a missing image', CONTAINER, `${PODMAN} 'exit 1'`, /because podman lacks the image localhost\/shop/],
+  ['a present image', CONTAINER, `${PODMAN} :`, NONE],
+  ['an image that the start pulls', `${CONTAINER} allow_pull=true`, `${PODMAN} 'exit 1'`, NONE],
+  ['a podman that fails', CONTAINER, `${PODMAN} 'exit 125'`, NONE],
   ['a missing program', UNIT, 'starts @/shop', /because @\/shop is missing/],
   ['a program in maintenance', `${UNIT} meta maintenance=true`, 'starts @/shop', NONE],
   ['a link to the storage', STORED, 'ln -s data/v2 current; starts @/current/shop', NONE],

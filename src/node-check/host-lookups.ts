@@ -6,6 +6,7 @@ import {
   parseUnitProperties,
   type UnitProperties,
 } from '../system/systemd/unit-properties.ts';
+import { isVariableFile } from '../system/systemd/variable-files.ts';
 import type { Inquiry } from './inquiry.ts';
 import { normalizeFolder } from './services.ts';
 
@@ -46,12 +47,18 @@ export async function readUnit(inquiry: Inquiry, name: string): Promise<UnitProp
   return parseUnitProperties(answer);
 }
 
+/** Without the file for the variables of the cluster, which only the active node has. */
+export const listOwnVariableFiles = (
+  unit: UnitProperties,
+): ReturnType<UnitProperties['listEnvironmentFiles']> =>
+  unit.listEnvironmentFiles().filter(({ path }) => !isVariableFile(path));
+
 export async function readUnitVariables(
   inquiry: Inquiry,
   unit: UnitProperties,
 ): Promise<Variables | undefined> {
   const texts = await Promise.all(
-    unit.listEnvironmentFiles().map(({ path }) => (/[*?[]/.test(path) ? undefined : readText(inquiry, path))),
+    listOwnVariableFiles(unit).map(({ path }) => (/[*?[]/.test(path) ? undefined : readText(inquiry, path))),
   );
   return texts.every(text => text !== undefined) ? unit.getVariables(texts) : undefined;
 }

@@ -20,6 +20,7 @@ export type Question =
     )
   | (
       | 'secret'
+      | 'image'
       | 'disk'
       | 'mount_point'
       | 'addresses'

@@ -36,6 +36,11 @@ export async function findLack(inquiry: Inquiry, service: Service, need: Need): 
     }
     case 'unit':
       return findUnitLack(inquiry, service, need.name);
+    case 'image': {
+      // Unknown storage can bring the images with the start.
+      const answer = service.storage === 'unknown' ? '' : await inquiry.ask('image', need.engine, need.name);
+      return answer === MISSING ? `${need.engine} lacks the image ${need.name}` : '';
+    }
     case 'source': {
       // Any other resource before the mount may provide its disk.
       const mayGetDisk = service.listRequiredAgents().some(({ type }) => !PROVIDES_NO_DISK.test(type));

@@ -1,6 +1,7 @@
 /** The requirements of a service on its host, by the parameters of its agent. `unit-needs.ts` has the same for a unit. */
 import { lookUp } from '../core/base/table.ts';
-import { hideValue } from '../core/model/secrets.ts';
+import { isTrue } from '../core/model/boolean.ts';
+import { hideValue, SECRET_MARK } from '../core/model/secrets.ts';
 import type { Account, Execution } from './programs.ts';
 import { APACHE, NGINX, NGINX_FILE, type Server } from './servers.ts';
 import type { Service } from './services.ts';
@@ -8,12 +9,15 @@ import type { Service } from './services.ts';
 /** A `path` can be a file or a folder. An `output` is a file that need not exist, but must be writable. */
 type PathKind = 'path' | 'file' | 'folder' | 'output';
 
+type Engine = 'docker' | 'podman';
+
 export type Need =
   /** One of these paths or names is enough. */
   | ({ readonly kind: 'program'; readonly paths: readonly string[] } & Execution)
   | { readonly kind: PathKind; readonly path: string }
   | { readonly kind: 'entry'; readonly path: string; readonly account: Account }
   | { readonly kind: 'account' | 'group' | 'unit'; readonly name: string }
+  | { readonly kind: 'image'; readonly engine: Engine; readonly name: string }
   | { readonly kind: 'source'; readonly device: string; readonly type: string };
 
 /** A file or folder that the service may read, write or create. */
@@ -67,6 +71,12 @@ const listMysqlNeeds = ({ binary, user, config }: Parameters) => [
   needPath(config),
 ];
 
+/** With `allow_pull`, the agent's start fetches a missing image. */
+function listContainerNeeds(engine: Engine, { image, allow_pull }: Parameters): readonly (readonly Need[])[] {
+  const needsImage = image && image !== SECRET_MARK && !isTrue(allow_pull);
+  return [needProgram(engine), needsImage ? [{ kind: 'image', engine, name: image }] : []];
+}
+
 /** By the type of an OCF agent, with its defaults. */
 export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => readonly (readonly Need[])[]>> =
   {
@@ -76,7 +86,7 @@ export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => re
       needPath(workdir, 'folder'),
     ],
     apache: ({ httpd, configfile }) => [needProgram(httpd, ...APACHE), needPath(configfile)],
-    docker: () => [needProgram('docker')],
+    docker: parameters => listContainerNeeds('docker', parameters),
     drbd: ({ drbdconf }) => [needProgram('drbdadm'), needPath(drbdconf)],
     exportfs: () => [needProgram('exportfs')],
     Filesystem: ({ device = '', fstype = '' }) => [[{ kind: 'source', device, type: fstype }]],
@@ -94,7 +104,7 @@ export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => re
       needProgram(bindir && `${bindir}/pg_ctl`),
       needName('account', system_user ?? 'postgres'),
     ],
-    podman: () => [needProgram('podman')],
+    podman: parameters => listContainerNeeds('podman', parameters),
     PostgreSQL: ({ bindir, user }) => [needProgram(bindir && `${bindir}/pg_ctl`), needName('account', user)],
     Redis: ({ bin, user, config }) => [needProgram(bin), needName('account', user), needPath(config)],
     redis: ({ bin, user, config }) => [

@@ -66,7 +66,7 @@ async function listNeeds(inquiry: Inquiry, service: Service, state: AgentState):
   const { standard } = service.agent;
   const [name] = state.kind === 'unknown' && /^(?:systemd|service)$/.test(standard) ? listUnits(service) : [];
   if (name === undefined) return listAgentNeeds(service);
-  const needs = await listUnitNeeds(inquiry, await readUnit(inquiry, name));
+  const needs = await listUnitNeeds(inquiry, await readUnit(inquiry, name), service.parameters);
   // `units.ts` finds the missing units of the class `systemd`.
   return standard === 'service' ? { ...needs, required: [{ kind: 'unit', name }, ...needs.required] } : needs;
 }

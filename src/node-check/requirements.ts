@@ -13,6 +13,7 @@ export const NEED_TEXTS: Readonly<Record<Need['kind'], string>> = {
   path: 'the paths of `ReadWritePaths` and `ReadOnlyPaths`, and the configuration file of an agent',
   unit: 'each unit of `Requires`, `Requisite` and `BindsTo`, of any type',
   source: 'the device, label, UUID or file server of a mount, unless another resource provides it',
+  image: 'the image of the agents `podman` and `docker`, unless they have `allow_pull`',
 };
 
 /** The findings of the check. */

@@ -14,6 +14,7 @@ const BOOT_TARGETS =
 
 const PULLING = ['Wants', 'Requires', 'BindsTo', 'Upholds', 'Triggers', 'OnFailure', 'OnSuccess'];
 const FSTAB = '/etc/fstab';
+const QUADLET = /^\/.+\.(?:container|pod|kube)$/;
 
 export const isBootTarget = (unit: string): boolean => BOOT_TARGETS.includes(unit);
 
@@ -36,6 +37,8 @@ export interface StartGraph {
   /** The main name of a unit that has several. */
   readonly getId: (name: string) => string;
   readonly isActive: (unit: string) => boolean;
+  /** The file from which podman generates the unit. */
+  readonly findQuadlet: (unit: string) => string | undefined;
   readonly mounts: readonly Mount[];
   /** The path of a disk without links. Nothing for any other source. */
   readonly findDisk: (name: string) => string | undefined;
@@ -146,6 +149,7 @@ function parseStartGraph(output: string): StartGraph {
   const byPulled = Map.groupBy(edges, ([, pulled]) => pulled);
 
   const active = new Set(units.filter(unit => unit.get('ActiveState') === 'active').map(readId));
+  const sources = new Map(units.map(unit => [readId(unit), unit.get('SourcePath')]));
   const disks = new Map(
     listValues(output, 'disk').map(line => line.split(/ (.*)/, 2).reverse() as [string, string]),
   );
@@ -154,6 +158,7 @@ function parseStartGraph(output: string): StartGraph {
     listPulled: unit => byPuller.get(unit)?.map(([, pulled]) => pulled) ?? [],
     getId,
     isActive: unit => active.has(unit),
+    findQuadlet: unit => QUADLET.exec(sources.get(unit) ?? '')?.[0],
     mounts: [...lines, ...units.flatMap(readUnitMount)],
     findDisk: name => disks.get(name),
   };

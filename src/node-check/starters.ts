@@ -102,6 +102,11 @@ function adviseEnding(host: Host, starter: string): string {
   if (line !== undefined)
     return `${isAutomount(line) ? 'delete its option x-systemd.automount' : 'give it the option noauto'} in /etc/fstab`;
 
+  // `systemctl disable` changes nothing for a generated unit.
+  const quadlet = host.graph.findQuadlet(starter);
+  if (quadlet !== undefined)
+    return `delete the section [Install] of ${quadlet}, and run "systemctl daemon-reload"`;
+
   const verb = isTrigger(starter) ? 'disable --now' : 'disable';
   return `"systemctl ${isEnabled(host, starter) ? verb : 'stop'} ${quoteIfNeeded(starter)}" ends that`;
 }
@@ -170,8 +175,11 @@ function listCrossings(host: Host, { unit }: Claim): readonly string[] {
 }
 
 /** A second copy does no harm here. But systemd orders the stop of a unit after that of the cluster only if the cluster has started it. */
-const describeEarlyStop = ({ id, unit }: Claim): string =>
-  `${unit} is enabled, so a reboot would stop ${id} before its address has left; "systemctl disable --now ${unit}" ends that`;
+function describeEarlyStop(host: Host, { id, unit }: Claim): string {
+  const isQuadlet = host.graph.findQuadlet(unit) !== undefined;
+  const remedy = isQuadlet ? adviseEnding(host, unit) : `"systemctl disable --now ${unit}" ends that`;
+  return `${unit} is enabled, so a reboot would stop ${id} before its address has left; ${remedy}`;
+}
 
 function judgeClaim(host: Host, service: Claimant, claim: Claim): readonly ServiceResult[] {
   const stopsEarly = service.guidesAddress === true && isEnabled(host, claim.unit);
@@ -179,7 +187,7 @@ function judgeClaim(host: Host, service: Claimant, claim: Claim): readonly Servi
   const texts = [
     ...starts,
     ...listCrossings(host, claim),
-    ...(service.runsEverywhere && stopsEarly ? [describeEarlyStop(claim)] : []),
+    ...(service.runsEverywhere && stopsEarly ? [describeEarlyStop(host, claim)] : []),
   ];
   const cause = claim.mount === undefined ? 'boot-start' : 'boot-mount';
   return [...new Set(texts)].map(text => [claim.id, { level: 'warning', cause, text } satisfies HostFinding]);

@@ -1,9 +1,10 @@
 /** The few things that each node checks by itself for a systemd unit, and the paths that the unit names. */
 import { basename, dirname, posix } from 'node:path';
+import { VARIABLE_PREFIX } from '../core/model/unit-variables.ts';
 import { splitLines } from '../observation/observe.ts';
 import type { Variables } from '../system/systemd/environment-file.ts';
 import { expandArguments, type UnitCommand, type UnitProperties } from '../system/systemd/unit-properties.ts';
-import { readUnitVariables } from './host-lookups.ts';
+import { listOwnVariableFiles, readUnitVariables } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import {
   listPaths,
@@ -25,7 +26,12 @@ const CREATED_FOLDERS = {
   ConfigurationDirectory: '/etc',
 };
 
-export async function listUnitNeeds(inquiry: Inquiry, unit: UnitProperties): Promise<Needs> {
+/** `parameters` are those of its resource. */
+export async function listUnitNeeds(
+  inquiry: Inquiry,
+  unit: UnitProperties,
+  parameters: ReadonlyMap<string, string>,
+): Promise<Needs> {
   if (unit.has('What'))
     return {
       required: [{ kind: 'source', device: unit.getText('What'), type: unit.getText('Type') }],
@@ -33,11 +39,12 @@ export async function listUnitNeeds(inquiry: Inquiry, unit: UnitProperties): Pro
     };
   const files = [unit.getText('FragmentPath'), ...unit.list('DropInPaths')].filter(Boolean);
   const [variables, outputs] = await Promise.all([
-    readUnitVariables(inquiry, unit),
+    // That search path is hidden like each variable of the cluster, so no finding may depend on it.
+    parameters.has(`${VARIABLE_PREFIX}PATH`) ? undefined : readUnitVariables(inquiry, unit),
     listOutputs(inquiry, unit, files),
   ]);
   const inside = seesOtherFiles(unit) ? { required: [], paths: [] } : listInnerNeeds(unit, variables);
-  const environmentFiles = unit.listEnvironmentFiles();
+  const environmentFiles = listOwnVariableFiles(unit);
   const conditions = unit
     .listConditions()
     .filter(
@@ -61,7 +68,8 @@ export async function listUnitNeeds(inquiry: Inquiry, unit: UnitProperties): Pro
     required: required.filter(need => !isCreated(need)),
     paths: [
       ...inside.paths,
-      ...files.map(path => ({ path })),
+      // systemd generates the unit of a quadlet from its source.
+      ...[...files, unit.getText('SourcePath')].filter(Boolean).map(path => ({ path })),
       ...environmentFiles.map(({ path }) => ({ path, need: 'optional' as const })),
       ...conditions.flatMap(({ isNegated, parameter }) => (isNegated ? [] : { path: parameter })),
       ...outputs.map(path => ({ path: dirname(path) })),

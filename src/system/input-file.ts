@@ -133,7 +133,7 @@ function runBzip2(option: string, input: Uint8Array, maxBuffer: number): Uint8Ar
 const CHUNK_BYTES = 64 * 1024;
 
 /** Returns nothing above the limit. A pipe or a device has no size, so it is read until it reaches the limit. */
-function readBytes(source: Source): Uint8Array | undefined {
+export function readBytes(source: Source): Uint8Array | undefined {
   const file = source === STANDARD_INPUT ? source : openSync(source, 'r');
   try {
     const { size } = fstatSync(file);

@@ -1,12 +1,16 @@
-import { formatInputProblem } from '../core/base/encoding.ts';
+import { isUtf8 } from 'node:buffer';
+import { formatInputProblem, INPUT_TOO_LARGE } from '../core/base/encoding.ts';
 import { lookUp } from '../core/base/table.ts';
+import { findServiceParts } from '../core/cib/service-parts.ts';
+import { findUnitParameters } from '../core/cib/unit-parameters.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { SECRET_MARK } from '../core/model/secrets.ts';
+import { findVariableFault, isVariableParameter, toVariableParameter } from '../core/model/unit-variables.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { hostTime } from '../system/clock.ts';
-import { readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
+import { readBytes, readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
 import type { SecretStore } from '../system/secrets/secret-store.ts';
 import { tool as resourceTool } from './crm-resource.ts';
 import { defineCommand, type OptionValues } from './shared/command-line.ts';
@@ -40,10 +44,11 @@ const definition = defineCommand({
   options: {
     ...COMMON_OPTIONS,
     'no-cib': { short: 'C', takes: 'nothing', help: 'Neither read nor change the CIB' },
+    'whole-input': { takes: 'nothing', help: 'For set: take all of standard input, with each line break' },
   },
   notes: `Commands:
 
-  set RESOURCE PARAMETER [VALUE]  Make VALUE the secret value (default: the next line of standard input)
+  set RESOURCE PARAMETER [VALUE]  Make VALUE the secret value (default: the one line of standard input)
   get RESOURCE PARAMETER          Print the secret value
   check RESOURCE PARAMETER        Compare the secret value with its digest
   stash RESOURCE PARAMETER        Move the value from the CIB to the secrets
@@ -68,6 +73,7 @@ interface Secret {
   readonly hosts: readonly SecretHost[];
   readonly status: ClusterStatus;
   readonly usesCib: boolean;
+  readonly readsWholeInput: boolean;
   readonly report: Report;
   readonly invocation: Invocation;
 }
@@ -127,7 +133,8 @@ async function createSecret(
   const { status, localNode } = await queryCluster(invocation);
   const hosts =
     otherStores.length > 0 ? [] : listSecretHosts(status).filter(({ name }) => name !== localNode);
-  return { store, otherStores, hosts, status, usesCib: !values['no-cib'], report, invocation };
+  const options = { usesCib: !values['no-cib'], readsWholeInput: Boolean(values['whole-input']) };
+  return { store, otherStores, hosts, status, ...options, report, invocation };
 }
 
 async function queryCluster(invocation: Invocation) {
@@ -161,7 +168,7 @@ async function runResourceTool(
       errors += text;
     },
   });
-  return { exit, output: output.trimEnd(), errors: errors.trimEnd() };
+  return { exit, output: output.replace(/\n$/, ''), errors: errors.trimEnd() };
 }
 
 async function requireResource(secret: Secret): Promise<void> {
@@ -193,7 +200,10 @@ const describe = ({ resource, parameter }: Secret): string => `resource ${resour
 // Commands
 
 async function setSecret(secret: Secret, operand: string | undefined): Promise<void> {
-  const value = operand ?? readValue(secret);
+  const value = operand ?? (secret.readsWholeInput ? readWholeInput() : readLine(secret));
+  const fault = isVariableParameter(secret.parameter) && findVariableFault(secret.parameter, value);
+  if (fault) throw new ToolError('bad-data', fault);
+
   await requireResource(secret);
   const current = await readParameter(secret);
   if (current !== '' && current !== SECRET_MARK && current !== value)
@@ -209,6 +219,24 @@ async function setSecret(secret: Secret, operand: string | undefined): Promise<v
       `${secret.resource} runs on ${host} and would fail without the value; the CIB has not been changed`,
     );
   await setParameter(secret, SECRET_MARK);
+  adviseForUnit(secret, { isReplaced: current === SECRET_MARK });
+}
+
+/** A new parameter restarts the unit. A new value of a secret does not, because the CIB stays the same. */
+function adviseForUnit(secret: Secret, { isReplaced }: { readonly isReplaced: boolean }): void {
+  const { status, resource, parameter, report } = secret;
+  const unit = findUnitParameters(status.cib, resource)?.unit;
+  if (unit === undefined) return;
+
+  if (!isVariableParameter(parameter)) {
+    report.line(`WARNING: a unit never gets ${parameter}; name it ${toVariableParameter(parameter)}`);
+  } else if (isReplaced && listActiveNodes(secret).length > 0) {
+    const service = findServiceParts(status.cib, resource)?.id ?? resource;
+    const command = unit.endsWith('.timer')
+      ? `resource restart ${resource}`
+      : `service deploy ${service} true`;
+    report.line(`INFO: ${resource} still runs with the old value; "crm ${command}" applies the new one`);
+  }
 }
 
 const listActiveNodes = ({ status, resource }: Secret): readonly string[] =>
@@ -219,12 +247,26 @@ const listActiveNodes = ({ status, resource }: Secret): readonly string[] =>
     )
     .map(({ name }) => name);
 
-function readValue({ invocation }: Secret): string {
+function readLine({ invocation }: Secret): string {
   invocation.writeError('Enter value: ');
   const input = readInputFile(STANDARD_INPUT);
   if (!input.ok) throw new ToolError('bad-data', formatInputProblem('standard input', input));
-  const [line = ''] = input.text.split('\n');
+  const [line = '', ...others] = input.text.split('\n');
+  // The first line of a PEM key would pass for the key.
+  if (others.some(other => other.trim() !== ''))
+    throw new ToolError('usage', 'standard input has several lines; --whole-input keeps them all');
   return line;
+}
+
+/** Neither unpacks nor converts the bytes, and keeps a byte order mark. */
+function readWholeInput(): string {
+  const bytes = readBytes(STANDARD_INPUT);
+  if (bytes === undefined) throw new ToolError('bad-data', `standard input: ${INPUT_TOO_LARGE}`);
+  if (!isUtf8(bytes))
+    throw new ToolError('bad-data', 'standard input is not UTF-8; encode it, as with base64');
+  // The command before a pipe has failed.
+  if (bytes.length === 0) throw new ToolError('bad-data', 'standard input is empty');
+  return Buffer.from(bytes).toString();
 }
 
 async function checkSecret(secret: Secret): Promise<string> {

@@ -161,6 +161,12 @@ const OF_CONFIGURATION = {
       'POST /resources/{id}/delete': 'POST resources/shop/delete',
     },
   },
+  'unread-parameter': {
+    present: UNIT,
+    added: UNIT.replace(' op ', ' params DB_LOGIN="lrm://" op '),
+    sentence: /app: its program would never get the parameter DB_LOGIN; name it env-DB_LOGIN/,
+    lines: { 'resource secret': 'resource secret app set DB_LOGIN sesame' },
+  },
   'last-fencing': {
     present: define('web'),
     deleted: ['power'],

@@ -31,7 +31,8 @@ export const AT_START: Declarations = {
 export const NEVER_BLOCKED: Declarations = {
   // Files in memory: /run, /dev/shm, /proc and /sys.
   'host/agents/agent-log.ts': '*',
-  'host/agents/systemd-unit.ts': 'writeOverride hasOverride removeOverride',
+  'host/agents/systemd-unit.ts': 'writeDropIn hasOverride removeDropIn',
+  'host/agents/systemd-variables.ts': 'write remove',
   'host/ipc/socket-path.ts': '*',
   'host/libqb/root-access.ts': '*',
   'host/record-folder.ts': '*',

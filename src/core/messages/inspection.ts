@@ -235,13 +235,15 @@ export interface Report {
 }
 
 /** The questions and the results are JSON in an element of their own. */
-export const encodeAsJson = (name: 'questions' | 'tests', value: unknown): XmlElement =>
+type JsonName = 'questions' | 'tests' | 'variables';
+
+export const encodeAsJson = (name: JsonName, value: unknown): XmlElement =>
   element(name, {}, [], JSON.stringify(value));
 
 /** Returns nothing if the element is missing, or has another shape. */
 export function decodeJson<Value>(
   parent: XmlElement,
-  name: 'questions' | 'tests',
+  name: JsonName,
   shape: Shape<Value>,
 ): Value | undefined {
   try {

@@ -72,8 +72,15 @@ export type TaskKind = (typeof TASK_KINDS)[number];
 /** Ports of TCP. */
 export const PORTS = list(number({ minimum: 1, maximum: 65_535 }));
 
+/** The parameters `env-NAME` of a unit, whose values its log must hide. */
+export const VARIABLES = list(record({ name: TEXT, value: ANY_TEXT }));
+
 /** The primitive of a task. `agent` is present if it can be a systemd unit. */
-const TASK_SUBJECT = record({ resource: TEXT, agent: optional(record({ standard: TEXT, type: TEXT })) });
+const TASK_SUBJECT = record({
+  resource: TEXT,
+  agent: optional(record({ standard: TEXT, type: TEXT })),
+  variables: optional(VARIABLES),
+});
 export type TaskSubject = TypeOf<typeof TASK_SUBJECT>;
 
 export const NODE_TASK = variants('kind', {

@@ -4,7 +4,8 @@ import { DEFAULT_CHECK_TIMEOUT, MIN_CHECK_TIME_MS, type UrlRequest } from '../mo
 import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
-import { REMOTE_TASK_KINDS, type RemoteTask } from './node-tasks.ts';
+import { decodeJson, encodeAsJson } from './inspection.ts';
+import { REMOTE_TASK_KINDS, type RemoteTask, VARIABLES } from './node-tasks.ts';
 import type { ChannelOutput, RemoteCommand, RemoteRequest } from './remote.ts';
 import {
   createProxyMessage,
@@ -83,7 +84,7 @@ function encodeCommand(command: RemoteCommand): XmlElement {
     case 'request-url':
       return createCommand('lrmd_request_url', createResource(encodeUrlRequest(command.request)));
     case 'run-task':
-      return createCommand('lrmd_run_task', createResource(encodeTask(command.task)));
+      return createCommand('lrmd_run_task', encodeTask(command.task));
     case 'check':
       return createCommand('lrmd_check', element('lrmd_op', { lrmd_watchdog: command.watchdogTimeout }));
     case 'alert': {
@@ -182,9 +183,12 @@ function readCommand(root: XmlElement): RemoteCommand {
   }
 }
 
-function encodeTask(task: RemoteTask): AttributeValues {
-  if (task.kind === 'check') return { lrmd_task: task.kind };
-  return { lrmd_task: task.kind, lrmd_rsc_id: task.resource, ...(task.agent && encodeAgent(task.agent)) };
+function encodeTask(task: RemoteTask): XmlElement {
+  if (task.kind === 'check') return createResource({ lrmd_task: task.kind });
+  return createResource(
+    { lrmd_task: task.kind, lrmd_rsc_id: task.resource, ...(task.agent && encodeAgent(task.agent)) },
+    ...(task.variables ? [encodeAsJson('variables', task.variables)] : []),
+  );
 }
 
 function readTask(data: XmlElement): RemoteTask {
@@ -193,9 +197,10 @@ function readTask(data: XmlElement): RemoteTask {
   if (kind === 'check') return { kind };
 
   const resource = readName(data, 'lrmd_rsc_id');
-  return attribute(data, 'lrmd_class') === undefined
-    ? { kind, resource }
-    : { kind, resource, agent: readAgent(data) };
+  if (attribute(data, 'lrmd_class') === undefined) return { kind, resource };
+
+  const variables = decodeJson(data, 'variables', VARIABLES);
+  return { kind, resource, agent: readAgent(data), ...(variables && { variables }) };
 }
 
 const readAlert = (data: XmlElement): RemoteCommand => ({

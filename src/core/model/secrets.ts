@@ -1,5 +1,6 @@
 /** The one definition of a secret, and the one masker for the text of other programs: `createMasker`. Displays also hide `command-lines.ts`. */
 import { hideCommandLines, isCommandLine, listCommandLineSecrets } from './command-lines.ts';
+import { isVariableParameter, VARIABLE_PARAMETER } from './unit-variables.ts';
 import { toValuePattern } from './value-spellings.ts';
 
 export const HIDDEN_VALUE = '******';
@@ -38,7 +39,8 @@ const WEBHOOK_KEY = '[A-Za-z0-9_-]{20,}';
 
 const SECRET_NAME = new RegExp(`${SECRET_WORDS}|(^|[_-])(${SECRET_ENDINGS})$`, 'i');
 
-export const isSecret = (name: string): boolean => SECRET_NAME.test(name);
+/** The name of a unit's variable does not show whether its value is a password, so each one counts as a secret. */
+export const isSecret = (name: string): boolean => SECRET_NAME.test(name) || isVariableParameter(name);
 
 /** One group. The limits bound the backtracking. */
 const toGroup = (pattern: string): string =>
@@ -186,8 +188,10 @@ function createNameRules(otherNames: readonly string[]): { anyName: RegExp; rule
   const words = [SECRET_WORDS, ...otherNames].join('|');
   const part = String.raw`[\w.#-]{0,80}`;
   return {
-    anyName: new RegExp(`${words}|${SECRET_ENDINGS}|bearer|://|${QUERY_KEY}`, 'i'),
-    rules: listNameRules(`(?:${part}(?:${words})${part}|(?:${part}[_.#-])?(?:${SECRET_ENDINGS}))`),
+    anyName: new RegExp(`${words}|${SECRET_ENDINGS}|${VARIABLE_PARAMETER}|bearer|://|${QUERY_KEY}`, 'i'),
+    rules: listNameRules(
+      `(?:${part}(?:${words})${part}|(?:${part}[_.#-])?(?:${SECRET_ENDINGS})|${VARIABLE_PARAMETER})`,
+    ),
   };
 }
 

@@ -1,6 +1,7 @@
 /** The changes of the configuration that a node of 0.9.0 would get wrong, and the nodes that have that release. */
 import { parseProtocol } from '../cib/incarnations.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { listUnitParameters } from '../cib/unit-parameters.ts';
 import { PROTOCOL_VERSION } from '../model/version.ts';
 import { attribute, child, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
 
@@ -56,10 +57,22 @@ function listNewYearDates(before: XmlElement, after: XmlElement): readonly Misre
     .map(id => ({ object: id, mistake: 'cannot read a year alone as a date' }));
 }
 
+/** 0.9.0 starts the program without its variables, and shows their values to each account. */
+function listNewVariables(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
+  const listNames = (cib: XmlElement) =>
+    listUnitParameters(cib).flatMap(({ id, variables }) => variables.map(([name]) => ({ id, name })));
+
+  const former = new Set(listNames(before).map(({ id, name }) => `${id} ${name}`));
+  return listNames(after)
+    .filter(({ id, name }) => !former.has(`${id} ${name}`))
+    .map(({ id, name }) => ({ object: id, mistake: `would start the unit without ${name}` }));
+}
+
 /** Only an addition counts: a removal takes the cause of the mistake away. */
 export const listMisreadChanges = (before: XmlElement, after: XmlElement): readonly MisreadChange[] => [
   ...listNewAgents(before, after),
   ...listNewYearDates(before, after),
+  ...listNewVariables(before, after),
 ];
 
 /** A node of Pacemaker has no incarnation. */

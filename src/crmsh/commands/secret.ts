@@ -1,7 +1,9 @@
 /** `crm resource secret`. */
 
+import { findUnitParameters } from '../../core/cib/unit-parameters.ts';
 import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
+import { SECRET_MARK } from '../../core/model/secrets.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { admitToolWrite } from '../cib/admit.ts';
 import { listResources } from '../cib/list-ids.ts';
@@ -23,7 +25,9 @@ stash    move the value from the configuration to files that only root can read
 unstash  move the value back to the configuration
 delete   delete the parameter and its value
 show     print the value
-check    compare the value with its digest`,
+check    compare the value with its digest
+
+For a systemd unit, NAME is env-VARIABLE. "cibsecret --whole-input set RSC NAME <FILE" keeps the value out of the command line.`,
   run: runSecret,
   complete: (session, words) => (words.length === 1 ? listResources(session) : ACTIONS),
 };
@@ -37,19 +41,23 @@ async function runSecret(session: Session, { words }: InputLine): Promise<boolea
   if (isChange && session.shadow !== undefined)
     return session.error('secrets are files on the nodes, which a shadow CIB cannot hold');
 
-  // A finding could show a new secret, so the admission gets no value.
-  const edit = (cib: XmlElement): XmlElement => (action === 'delete' ? deleteParameter(cib, id, name) : cib);
+  const edit = (cib: XmlElement): XmlElement => {
+    if (action === 'delete') return setParameter(cib, { id, name }, undefined);
+    // A finding could show a new secret, so the admission gets no value. Only for a unit does the name decide anything.
+    const isUnitSecret = action !== 'unstash' && findUnitParameters(cib, id) !== undefined;
+    return isUnitSecret ? setParameter(cib, { id, name }, SECRET_MARK) : cib;
+  };
   if (isChange && !(await admitToolWrite(session, edit))) return false;
 
   return runTool(session, 'cibsecret', ['--', action === 'show' ? 'get' : action, id, name, ...values]);
 }
 
-function deleteParameter(cib: XmlElement, id: string, name: string): XmlElement {
+function setParameter(
+  cib: XmlElement,
+  { id, name }: Readonly<Record<'id' | 'name', string>>,
+  value: string | undefined,
+): XmlElement {
   const resource = listObjects(cib).find(object => object.id === id && isResource(object.kind));
   if (resource === undefined) return cib;
-  return setAttributeValue(
-    cib,
-    { kind: resource.kind, object: id, set: 'instance_attributes', name },
-    undefined,
-  );
+  return setAttributeValue(cib, { kind: resource.kind, object: id, set: 'instance_attributes', name }, value);
 }

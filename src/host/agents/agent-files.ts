@@ -6,6 +6,7 @@ import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { failWith } from '../../core/base/failure.ts';
+import type { TaskSubject } from '../../core/messages/node-tasks.ts';
 import { BlockingQueue, diskOf, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
 import { hasSecrets, type ResolvedParameters, SecretStore } from '../../system/secrets/secret-store.ts';
 import type { ProgramCheck, ProgramState, ResolvedAgent } from './resolve.ts';
@@ -103,4 +104,18 @@ export async function readSecrets(
   const secrets = await waitAtMost(reading, STOP_PATIENCE_MS);
   if (needsSecrets) return secrets ?? failWith('the disk with the secrets does not answer');
   return secrets?.ok ? secrets : { ok: true, parameters };
+}
+
+/** The variables of a unit as `env-NAME=VALUE`, with the values of `cibsecret`. Rejects if one of these cannot be read. */
+export async function readVariables(
+  folder: string,
+  { resource, variables = [] }: TaskSubject,
+): Promise<readonly string[]> {
+  const assignments: string[] = [];
+  for (const { name, value } of variables) {
+    const reading = await readSecrets(folder, { resource, action: 'log', parameters: { [name]: value } });
+    if (!reading.ok) throw new Error(`its secrets cannot be masked: ${reading.message}`);
+    assignments.push(`${name}=${reading.parameters[name]}`);
+  }
+  return assignments;
 }

@@ -8,11 +8,10 @@ import {
   type TaskAnswer,
   type TaskSubject,
 } from '../../core/messages/node-tasks.ts';
-import { findSystemError } from '../../core/model/system-errors.ts';
-import { waitAtMost } from '../../system/blocking-queue.ts';
+import { isVariableParameter } from '../../core/model/unit-variables.ts';
 import { hasSecrets } from '../../system/secrets/secret-store.ts';
 import { toUnitName } from '../../system/systemd/unit-name.ts';
-import { findAgent, readProgram, readSecrets } from './agent-files.ts';
+import { findAgent, readProgram, readSecrets, readVariables } from './agent-files.ts';
 import type { AgentLog } from './agent-log.ts';
 import { AgentOutputs } from './agent-outputs.ts';
 import {
@@ -28,6 +27,12 @@ import {
   formatFenceInput,
   ocfEnvironment,
 } from './environment.ts';
+import {
+  addHeaderMistake,
+  addLoggedError,
+  markMissingInterpreter,
+  readHeaderMistake,
+} from './failure-causes.ts';
 import { FlightRecorder, type RecordedAction } from './flight-recorder.ts';
 import { inspectThisHost } from './inspection-task.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
@@ -36,7 +41,6 @@ import { connectToPorts, listPorts } from './port-tasks.ts';
 import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
-import { findHeaderMistake, lacksEnvInterpreter } from './script-header.ts';
 import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
 import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
 import { ServerLogs } from './server-logs.ts';
@@ -49,6 +53,8 @@ export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spa
 type AroundCreation = (create: () => void) => void;
 type Call = Spawn &
   RecordedAction & {
+    /** With `lrm://` for each value of `cibsecret`. */
+    readonly configuredParameters: Spawn['parameters'];
     /** The values of its secret parameters. */
     readonly secrets: readonly string[];
     /** The caller of a tool sees all parameters anyway, except those of `cibsecret`. */
@@ -101,8 +107,6 @@ const MAX_FENCE_OUTPUT_BYTES = 10 * 1024 * 1024;
 const FENCE_ACTIONS_WITHOUT_DATA = ['on', 'off', 'reboot', 'status', 'monitor', 'validate-all'];
 
 const AGENT_LOG_INTERVAL_MS = 1000;
-/** The result of an agent does not wait longer for the explanation of its failure. */
-const HEADER_PATIENCE_MS = 3000;
 
 export class AgentRunner {
   readonly #options: AgentRunnerOptions;
@@ -189,6 +193,7 @@ export class AgentRunner {
     const call = {
       ...request,
       parameters,
+      configuredParameters: request.parameters,
       hideSecrets: createSecretFilter(request.parameters, parameters),
       secrets: listAgentSecrets(request.parameters, parameters),
       hidesOutput: this.#options.logFolder !== undefined || hasSecrets(request.parameters),
@@ -264,9 +269,15 @@ export class AgentRunner {
     return fitAnswer(answer);
   }
 
-  async #readLog({ resource, agent }: TaskSubject, signal: AbortSignal): Promise<TaskAnswer> {
+  async #readLog(subject: TaskSubject, signal: AbortSignal): Promise<TaskAnswer> {
+    const { resource, agent } = subject;
     const resolved = agent && (await findAgent(check => resolveAgent(agent, this.#options.folders, check)));
-    if (resolved?.kind === 'systemd') return this.#systemd.readLog(resolved.unit, signal);
+    if (resolved?.kind === 'systemd')
+      return this.#systemd.readLog(
+        resolved.unit,
+        signal,
+        await readVariables(this.#options.secretFolder, subject),
+      );
     const lines = [...this.#outputs.listLines(resource), ...(await this.#serverLogs.listLines(resource))];
     return { kind: 'log', lines, isCut: false };
   }
@@ -425,7 +436,7 @@ export class AgentRunner {
 
   /** The end of the action does not end the unit's processes, so only its result waits for the record. */
   #startUnitAction(call: Call, unit: string): void {
-    const { effect, action } = call;
+    const { effect, action, parameters } = call;
     const end = new AbortController();
     let recording: Promise<void> | undefined;
     const killAfterRecord = () => {
@@ -433,11 +444,14 @@ export class AgentRunner {
       end.abort();
     };
     this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
-    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
+    void this.#systemd.run({ agent: unit, action, parameters }, end.signal).then(async result => {
       this.#running.delete(effect);
       if (!end.signal.aborted) this.#recorder.recordEnd(call);
       await recording;
-      this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
+      // The journal's line is masked already. In the other sentences, a variable with the value 1 would hide "exit status 1".
+      const others = Object.entries(parameters).filter(([name]) => !isVariableParameter(name));
+      const hideSecrets = createSecretFilter(call.configuredParameters, Object.fromEntries(others));
+      this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets({ ...call, hideSecrets }, result) });
     });
   }
 
@@ -450,42 +464,6 @@ export class AgentRunner {
 const printsData = ({ agent, action }: Call, { status }: ExitResult): boolean =>
   status === 0 &&
   (action === 'meta-data' || (agent.standard === 'stonith' && !FENCE_ACTIONS_WITHOUT_DATA.includes(action)));
-
-const readHeaderMistake = (path: string): Promise<string | undefined> =>
-  waitAtMost(readProgram(path, findHeaderMistake), HEADER_PATIENCE_MS).catch(() => undefined);
-
-/**
- * With CRLF, `env` does not find the interpreter (127, or 126 if PATH has an unreadable folder), and a shell refuses an
- * option in the first line (2).
- */
-async function addHeaderMistake(result: ExitResult, { path }: Program): Promise<ExitResult> {
-  const mistake = [2, 126, 127].includes(result.status ?? 0) ? await readHeaderMistake(path) : undefined;
-  return mistake === undefined
-    ? result
-    : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };
-}
-
-/** The result stays an exit: as a missing agent, its probe would count as "stopped". */
-async function markMissingInterpreter(
-  result: ExitResult,
-  { path, environment }: Program,
-): Promise<ExitResult> {
-  const { PATH } = environment;
-  if (PATH === undefined || (result.status !== 126 && result.status !== 127)) return result;
-  const search = readProgram(path, () => lacksEnvInterpreter(path, PATH));
-  const isMissing = await waitAtMost(search, HEADER_PATIENCE_MS).catch(() => false);
-  return isMissing ? { ...result, executedNothing: true } : result;
-}
-
-/** `ocf_log` and `ocf_run` print nothing, and many agents report a failure only with these. */
-function addLoggedError(result: ExitResult, error: string | undefined): ExitResult {
-  const { status, stderr } = result;
-  if (!error || status === 0) return result;
-  // An exit reason is also logged as an error.
-  const isNewCause = findSystemError(error) !== undefined && findSystemError(stderr) === undefined;
-  if (stderr.includes('ocf-exit-reason:') && !isNewCause) return result;
-  return { ...result, stderr: `${stderr.trimEnd()}\n${error}\n`.trimStart() };
-}
 
 function toSpawnFailure({ code }: NodeJS.ErrnoException): 'not-installed' | 'denied' | 'failed' {
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'not-installed';

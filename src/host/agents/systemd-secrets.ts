@@ -5,9 +5,11 @@
 import { readFile } from 'node:fs/promises';
 import { createMasker, isSecret, listSecretValues } from '../../core/model/secrets.ts';
 import { findSystemError } from '../../core/model/system-errors.ts';
+import { VARIABLE_PREFIX } from '../../core/model/unit-variables.ts';
 import { MIN_DISTINCT_LENGTH } from '../../core/model/value-spellings.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { listAssignments } from '../../system/systemd/environment-file.ts';
+import { isVariableFile } from '../../system/systemd/variable-files.ts';
 import { readProgram } from './agent-files.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
 import { readServiceProperties, type Unit, type UnitState } from './systemd-unit.ts';
@@ -21,7 +23,10 @@ export function hideUnitSecrets(
 ): string | undefined {
   const systemError = findSystemError(line);
   if (assignments === undefined) return systemError;
-  const hidden = createMasker({ values: listUnitSecrets(assignments), hasUnknownSecrets: true })(line);
+  const hidden = createMasker({
+    values: addSecretLines(listUnitSecrets(assignments)),
+    hasUnknownSecrets: true,
+  })(line);
   return systemError === undefined || hidden.includes(systemError) ? hidden : `${hidden}: ${systemError}`;
 }
 
@@ -30,9 +35,16 @@ export const listUnitSecrets = (assignments: readonly string[]): readonly string
   ...assignments.flatMap(listPasswords),
 ];
 
+/** Each line of a secret is an entry of its own in the journal, however short it is. */
+export function addSecretLines(secrets: readonly string[]): readonly string[] {
+  const lines = secrets.flatMap(secret => secret.split(/\r?\n/)).filter(line => /[\p{L}\p{N}]/u.test(line));
+  return [...new Set([...secrets, ...lines.map(line => line.trim())])];
+}
+
 /** A line without a name continues a value. */
 function parseAssignment(assignment: string): readonly [name: string, value: string] {
-  const [, name = '', value = ''] = /^(?:(\w+)\s*=\s*)?["']?(.*?)["'\\]?$/s.exec(assignment.trim()) ?? [];
+  const [, name = '', value = ''] =
+    /^(?:((?:env-)?\w+)\s*=\s*)?["']?(.*?)["'\\]?$/s.exec(assignment.trim()) ?? [];
   return [name, value];
 }
 
@@ -49,7 +61,8 @@ function listPasswords(assignment: string): readonly string[] {
   if (value.startsWith('/')) return [];
   // Also with characters that a URL must not have there.
   const ofUrl = /:\/\/[^:/@\s]*:(.+)@/.exec(value)?.[1] ?? [];
-  return listSecretValues([[name, value]])
+  // Each variable of the cluster is hidden as a whole, but the words of its URL or path are no passwords.
+  return listSecretValues([[name.replace(VARIABLE_PREFIX, ''), value]])
     .concat(ofUrl)
     .flatMap(password => [password, ...(password.match(/[\p{L}\p{N}]{4,}/gu) ?? [])]);
 }
@@ -74,16 +87,20 @@ export const listOptionValues = (words: readonly string[]): readonly string[] =>
 export async function readAssignments(unit: Unit, state: UnitState): Promise<readonly string[] | undefined> {
   if (!unit.name.endsWith('.service')) return [];
   const properties = await readServiceProperties(unit, state, ['Environment', 'EnvironmentFiles']);
-  const reading = Promise.all(
-    properties.listEnvironmentFiles().map(({ path }) => readProgram(path, readVariableFile)),
-  );
-  const texts = await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined);
+  const reading = Promise.all(properties.listEnvironmentFiles().map(({ path }) => readFileAssignments(path)));
+  const variables = (await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined))?.flat();
   const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
   const options = commands.flatMap(({ words }) => listOptionValues(words));
-  const variables = texts?.flatMap(listAssignments).map(([name, value]) => `${name}=${value}`);
   // A program can print one line of a value.
   const lines = variables?.flatMap(variable => [...new Set([variable, ...variable.split('\n')])]);
   return lines && [...properties.list('Environment'), ...options, ...lines];
+}
+
+/** The variables of the cluster get the names of their parameters, which mark them as secrets. */
+async function readFileAssignments(path: string): Promise<readonly string[]> {
+  const prefix = isVariableFile(path) ? VARIABLE_PREFIX : '';
+  const text = await readProgram(path, readVariableFile);
+  return listAssignments(text).map(([name, value]) => `${prefix}${name}=${value}`);
 }
 
 /** A missing file has no secrets, unless its name is a pattern for other files. */

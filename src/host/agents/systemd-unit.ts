@@ -128,9 +128,13 @@ export class Unit {
   }
 
   /** Whether systemd has loaded the override. Its file may be gone: an earlier stop can have ended before the reload. */
-  async usesOverride(state: UnitState): Promise<boolean> {
+  usesOverride(state: UnitState): Promise<boolean> {
+    return this.usesDropIn(state, OVERRIDE_NAME);
+  }
+
+  async usesDropIn(state: UnitState, name: string): Promise<boolean> {
     const paths = (await this.readProperty(state, 'Unit.DropInPaths')) as readonly string[];
-    return paths.some(path => path.endsWith(`/${OVERRIDE_NAME}`));
+    return paths.some(path => path.endsWith(`/${name}`));
   }
 }
 
@@ -144,20 +148,26 @@ export async function readServiceProperties(
   return new UnitProperties(await Promise.all(values));
 }
 
-const overridePath = (folder: string, unit: string): string => join(folder, `${unit}.d`, OVERRIDE_NAME);
+export const getDropInPath = (folder: string, unit: string, name: string): string =>
+  join(folder, `${unit}.d`, name);
+
+const overridePath = (folder: string, unit: string): string => getDropInPath(folder, unit, OVERRIDE_NAME);
 
 /** With these settings, systemd does not restart the unit, and leaves its stop at a shutdown to the cluster. */
 export function writeOverride(folder: string, unit: string): void {
   const lines = [
-    '# Written by Pacemaker while it runs this unit',
     '[Unit]',
     `Description=Cluster Controlled ${unit}`,
     'Before=pacemaker.service pacemaker_remote.service',
     ...(unit.endsWith('.service') ? ['', '[Service]', 'Restart=no'] : []),
   ];
-  const file = overridePath(folder, unit);
+  writeDropIn(overridePath(folder, unit), lines);
+}
+
+/** The lines must be the same at each call for this file. */
+export function writeDropIn(file: string, lines: readonly string[]): void {
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, `${lines.join('\n')}\n`);
+  writeFileSync(file, `# Written by Pacemaker while it runs this unit\n${lines.join('\n')}\n`);
   // The executor's umask hides new files from other users, and systemd warns about such files at each reload.
   chmodSync(dirname(file), 0o755);
   chmodSync(file, 0o644);
@@ -167,9 +177,11 @@ export function writeOverride(folder: string, unit: string): void {
 
 export const hasOverride = (folder: string, unit: string): boolean => existsSync(overridePath(folder, unit));
 
-/** Never throws: a unit is stopped even if its override stays. */
-export function removeOverride(folder: string, unit: string): void {
-  const file = overridePath(folder, unit);
+export const removeOverride = (folder: string, unit: string): void =>
+  removeDropIn(overridePath(folder, unit));
+
+/** Never throws: a unit is stopped even if its drop-in stays. */
+export function removeDropIn(file: string): void {
   try {
     rmSync(file);
     // Fails if the folder has files of others.

@@ -31,6 +31,7 @@ import {
   type UnitState,
   writeOverride,
 } from './systemd-unit.ts';
+import { UnitVariables } from './systemd-variables.ts';
 import { UnitLogReader } from './unit-log.ts';
 
 export interface SystemdResult {
@@ -43,13 +44,15 @@ export interface SystemdResult {
 interface UnitCall {
   readonly agent: string;
   readonly action: string;
+  /** With the values of `cibsecret`. */
+  readonly parameters?: Readonly<Record<string, string>>;
 }
 
 /** `journal`: the lines since the unit's last start, if the action has read them. */
 type ActionResult = SystemdResult & { readonly journal?: readonly JournalLine[] | undefined };
 
 const STATUS = { running: 0, stopped: 3, unknown: 4, notInstalled: 150 };
-const EXIT = { ok: 0, failed: 1, unimplemented: 3, notInstalled: 5 };
+const EXIT = { ok: 0, failed: 1, invalidArgument: 2, unimplemented: 3, notInstalled: 5 };
 const POLL_MS = 250;
 /** A job that has not begun after so many polls is held up by another one. */
 const QUEUED_POLLS = 8;
@@ -95,12 +98,17 @@ export class Systemd {
   }
 
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
-  async run({ agent, action }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
+  async run({ agent, action, parameters = {} }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
     if (action === 'meta-data') return this.#readMetadata(agent);
     const connection = this.#connection;
     if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
     const name = toUnitName(agent);
-    const run = new UnitAction(connection, { name, overrideFolder: this.#overrideFolder, signal });
+    const run = new UnitAction(connection, {
+      name,
+      parameters,
+      overrideFolder: this.#overrideFolder,
+      signal,
+    });
     if (action === 'stop') this.#startTimesMs.delete(name);
     try {
       return await rejectOnAbort(
@@ -130,12 +138,12 @@ export class Systemd {
     return { ...result, unitTrait: runMs <= SHORT_RUN_MS ? 'short-lived' : 'plain' };
   }
 
-  /** Rejects if systemd refuses a query. The work ends when `signal` aborts. */
-  async readLog(agent: string, signal: AbortSignal): Promise<TaskAnswer> {
+  /** Rejects if systemd refuses a query. The work ends when `signal` aborts. `variables` are hidden, each as `env-NAME=VALUE`. */
+  async readLog(agent: string, signal: AbortSignal, variables: readonly string[] = []): Promise<TaskAnswer> {
     const connection = this.#connection;
     if (connection === undefined) return refuseTask('failed', 'the host does not run systemd');
     const unit = new Unit(connection, toUnitName(agent), signal);
-    return connection.use(() => this.#logReader.read(unit, signal));
+    return connection.use(() => this.#logReader.read(unit, signal, variables));
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {
@@ -186,6 +194,7 @@ async function addJournal(
 
 interface UnitActionOptions {
   readonly name: string;
+  readonly parameters: Readonly<Record<string, string>>;
   readonly overrideFolder: string;
   readonly signal: AbortSignal;
 }
@@ -200,6 +209,7 @@ interface JobEnd {
 class UnitAction {
   readonly #systemd: SystemdConnection;
   readonly #unit: Unit;
+  readonly #variables: UnitVariables;
   readonly #options: UnitActionOptions;
   #delay = 'systemd has not answered';
   /** A reload was refused or put off. It follows if a job does not end. */
@@ -208,6 +218,7 @@ class UnitAction {
   constructor(systemd: SystemdConnection, options: UnitActionOptions) {
     this.#systemd = systemd;
     this.#unit = new Unit(systemd, options.name, options.signal);
+    this.#variables = new UnitVariables(this.#unit, options.overrideFolder, options.parameters);
     this.#options = options;
   }
 
@@ -225,7 +236,7 @@ class UnitAction {
     if (isQuery(action)) return this.#monitor(state);
     return action === 'stop'
       ? this.#stop(state)
-      : this.#start(action === 'start' ? 'StartUnit' : 'RestartUnit');
+      : this.#start(action === 'start' ? 'StartUnit' : 'RestartUnit', state);
   }
 
   async #monitor(first: UnitState): Promise<ActionResult> {
@@ -254,16 +265,26 @@ class UnitAction {
     });
   }
 
-  async #start(method: 'StartUnit' | 'RestartUnit'): Promise<SystemdResult> {
+  async #start(method: 'StartUnit' | 'RestartUnit', before: UnitState): Promise<SystemdResult> {
     const { name, overrideFolder, signal } = this.#options;
+    const fault = this.#variables.findFault();
+    if (fault !== undefined) return toResult(EXIT.invalidArgument, fault);
+    const hasVariables = await this.#variables.write(before, signal);
+    const lacksVariables = async (): Promise<boolean> =>
+      hasVariables && !(await this.#variables.areLoaded(before));
+
     signal.throwIfAborted();
     writeOverride(overrideFolder, name);
     const startedAtMs = Date.now();
     // A reload takes longer than most jobs. It also finds a unit file that has appeared since the probe, for example on a
     // file system of the cluster: that can be the file of a required unit.
-    let end = (await this.#isUpToDate()) ? await this.#runJob(method) : undefined;
+    const isLoaded = (await this.#isUpToDate()) && !(await lacksVariables());
+    let end = isLoaded ? await this.#runJob(method) : undefined;
     if (end === undefined || end.refusal !== undefined) {
       await this.#reload();
+      // The program would run without its password, or with the defaults for a test.
+      if (this.#isReloadDue && (await lacksVariables()))
+        return toResult(EXIT.failed, `systemd has refused the reload for the variables of ${name}`);
       end = await this.#runJob(method);
     }
     if (isRunning(end.state)) return this.#clearStartCount();
@@ -331,7 +352,18 @@ class UnitAction {
       await wait(POLL_MS);
     }
     // The unit is stopped, with or without this explanation.
-    return toResult(EXIT.ok, await describeStopFailure(this.#unit, state).catch(() => undefined));
+    const failure = await describeStopFailure(this.#unit, state).catch(() => undefined);
+    // Files that stay are replaced by the next start.
+    await this.#removeVariables(state).catch(() => undefined);
+    return toResult(EXIT.ok, failure);
+  }
+
+  async #removeVariables(state: UnitState): Promise<void> {
+    const { name, signal } = this.#options;
+    if (!(await this.#variables.remove(state, signal))) return;
+    // The next start of a timer would not notice that systemd has an outdated drop-in of its job.
+    if (name.endsWith('.timer')) await this.#reload();
+    else this.#putOffReload();
   }
 
   /** A reload takes longer than most stops. If the unit starts here again at once, neither action needs one. */

@@ -5,10 +5,11 @@ import { setImmediate as yieldToLoop } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { keepLastLines, type LogLine, refuseTask, type TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { createMasker } from '../../core/model/secrets.ts';
+import { isVariableFile } from '../../system/systemd/variable-files.ts';
 import { readProgram } from './agent-files.ts';
 import { AgentProcess, type ExitResult } from './agent-process.ts';
 import { findJournalSource, type JournalSource, selectJournal } from './systemd-journal.ts';
-import { listUnitSecrets, readAssignments } from './systemd-secrets.ts';
+import { addSecretLines, listUnitSecrets, readAssignments } from './systemd-secrets.ts';
 import { readServiceProperties, type Unit } from './systemd-unit.ts';
 
 const MAX_ENTRIES = 200;
@@ -34,15 +35,22 @@ export class UnitLogReader {
     this.#program = program;
   }
 
-  /** Kills `journalctl` when `signal` aborts. Rejects if systemd does not answer. */
-  async read(unit: Unit, signal: AbortSignal): Promise<TaskAnswer> {
+  /**
+   * Kills `journalctl` when `signal` aborts. Rejects if systemd does not answer. `variables` are those of the
+   * configuration: the journal outlasts their file.
+   */
+  async read(unit: Unit, signal: AbortSignal, variables: readonly string[]): Promise<TaskAnswer> {
     const secrets = await readSecretValues(unit);
     if (typeof secrets === 'string')
       return refuseTask(
         'failed',
         `the journal of ${unit.name} is not shown, because its secrets cannot be masked: ${secrets}`,
       );
-    return this.readJournal(await findJournalSource(unit), secrets, signal);
+    return this.readJournal(
+      await findJournalSource(unit),
+      [...secrets, ...listUnitSecrets(variables)],
+      signal,
+    );
   }
 
   async readJournal(
@@ -105,7 +113,8 @@ async function readSecretValues(unit: Unit): Promise<readonly string[] | string>
   if (unit.name.endsWith('.service')) {
     const properties = await readServiceProperties(unit, state, ['EnvironmentFiles']);
     for (const { path, isOptional } of properties.listEnvironmentFiles())
-      if (!isOptional && !(await exists(path))) return `its EnvironmentFile= ${path} is missing on this host`;
+      if (!isOptional && !isVariableFile(path) && !(await exists(path)))
+        return `its EnvironmentFile= ${path} is missing on this host`;
   }
 
   const assignments = await readAssignments(unit, state);
@@ -157,11 +166,7 @@ function readMessage({ MESSAGE: message = '' }: JournalEntry): string {
 }
 
 async function maskLines(lines: readonly LogLine[], secrets: readonly string[]): Promise<readonly LogLine[]> {
-  // Each line of a secret is an entry of its own in the journal, however short it is.
-  const secretLines = secrets
-    .flatMap(secret => secret.split(/\r?\n/))
-    .filter(line => /[\p{L}\p{N}]/u.test(line));
-  const mask = createMasker({ values: [...new Set([...secrets, ...secretLines])], hasUnknownSecrets: true });
+  const mask = createMasker({ values: addSecretLines(secrets), hasUnknownSecrets: true });
 
   const masked: LogLine[] = [];
   for (const { time, text } of lines) {

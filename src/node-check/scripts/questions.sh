@@ -151,8 +151,24 @@ ask_access() {
 # PATH. See system/secrets/secret-store.ts.
 ask_secret() {
   if [ ! -f "$1" ] || [ ! -f "$1.sign" ]; then echo missing && return; fi
-  sum=$(sed -z 's/[[:space:]]*$//' "$1" | md5sum)
-  [ "${sum%% *}" = "$(tr -d '[:space:]' <"$1.sign" | tr A-F a-f)" ] || echo damaged
+  digest=$(tr -d '[:space:]' <"$1.sign" | tr A-F a-f)
+  for ending in '\n' '[[:space:]]*'; do
+    sum=$(sed -z "s/$ending\$//" "$1" | md5sum)
+    [ "${sum%% *}" != "$digest" ] || return
+  done
+  echo damaged
+}
+
+# ENGINE IMAGE: `missing` if podman or docker answers that it lacks the image. Neither pulls it.
+ask_image() {
+  if [ "$1" = podman ]; then
+    resolve /var/lib/containers/storage || return
+    podman image exists -- "$2"
+    [ $? != 1 ] || echo missing
+  else
+    resolve /var/lib/docker || return
+    case $(docker image inspect --format '{{.Id}}' -- "$2" 2>&1) in *'No such image'*) echo missing ;; esac
+  fi
 }
 
 # LINK TAG. udev has no link to a file system that another host has created, so `mount` then reads the disks, too.

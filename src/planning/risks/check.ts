@@ -34,6 +34,7 @@ import { isReleasedBy } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listStrayCopies } from './stray-copies.ts';
 import { listSwappedAgents } from './swapped-agents.ts';
+import { listUnreadParameters } from './unread-parameters.ts';
 import { listUntriedSettings } from './untried-settings.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 import { listUnwrappedServers } from './unwrapped-servers.ts';
@@ -111,6 +112,7 @@ function judgeConfiguration(
     ...listDeletedDeployments(comparison),
     ...listSwappedAgents(comparison),
     ...listUnwrappedServers(comparison),
+    ...listUnreadParameters(comparison),
     ...listUnwatchedPrimaries(input, comparison),
     ...listUnfitTimeouts(comparison),
     ...listLiftedLimit(input.cib, changed),

@@ -56,6 +56,7 @@ export const RULES = {
   'host-harm': refused('harm'),
   'silent-host': refused('harm'),
   'rejected-parameters': refused('rejection'),
+  'unread-parameter': refused('rejection'),
   'doubted-parameters': asked('rejection'),
   'broken-agent': asked('rejection'),
 

@@ -61,6 +61,15 @@ test('a removal and another change are accepted beside the release before', () =
   assert.deepEqual(listRefusals(cached, load(cached, `${CACHE}${define('web')}`)), []);
 });
 
+test('a new variable of a unit is refused beside the release before, also one of its clone', () => {
+  const unit = 'primitive app systemd:app';
+  const mixed = load(withNodeState(PREVIOUS), unit);
+  for (const text of [`${unit} params env-MODE=live`, 'clone apps app params env-MODE=live'])
+    assert.deepEqual(listRefusals(mixed, load(mixed, text)), [
+      'app: the release on a would start the unit without env-MODE; first install this release there',
+    ]);
+});
+
 test('a year alone as a date is refused beside the release before, and a whole date is not', () => {
   const mixed = load(withNodeState(PREVIOUS), define('web'));
   const withDate = (date: string) => load(mixed, `location later web rule 10: date gt ${date}`);

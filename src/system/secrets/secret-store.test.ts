@@ -20,6 +20,21 @@ test('parameters with lrm:// get their values from the store', async () => {
   assert.equal(statSync(store.pathOf({ resource: 'db', parameter: 'password' })).mode & 0o777, 0o600);
 });
 
+test('a value keeps the blanks and line breaks at its end', () => {
+  const name = { resource: 'web', parameter: 'env-KEY' };
+  for (const value of ['a\n', 'a \r\n\n', ' ', '']) {
+    store.write(name, value);
+    assert.deepEqual(store.read(name), { ok: true, value });
+  }
+});
+
+test('blanks at the end of a file are no part of the value if its digest lacks them', () => {
+  const name = { resource: 'web', parameter: 'passwd' };
+  store.write(name, 'a');
+  writeFileSync(store.pathOf(name), 'a \r\n\n');
+  assert.deepEqual(store.read(name), { ok: true, value: 'a' });
+});
+
 test('a missing or changed value is refused, and the message names the file', async () => {
   const path = store.pathOf({ resource: 'db', parameter: 'password' });
   writeFileSync(path, 'other');

@@ -94,11 +94,14 @@ function checkSecret(
   path: string,
   texts: Readonly<Record<'value' | 'digest', string | undefined>>,
 ): SecretReading {
-  const [value, digest] = [texts.value?.trimEnd(), texts.digest?.trimEnd()];
-  if (value === undefined) return { ok: false, problem: 'missing', message: `${path} cannot be read` };
+  const [text, digest] = [texts.value, texts.digest?.trimEnd().toLowerCase()];
+  if (text === undefined) return { ok: false, problem: 'missing', message: `${path} cannot be read` };
   if (digest === undefined)
     return { ok: false, problem: 'no-digest', message: `${path}.sign cannot be read` };
-  return digest.toLowerCase() === md5Of(value)
+
+  // The file has one line break after the value. Pacemaker ignores all blanks there, so its files can have more.
+  const value = [text.replace(/\n$/, ''), text.trimEnd()].find(candidate => md5Of(candidate) === digest);
+  return value !== undefined
     ? { ok: true, value }
     : { ok: false, problem: 'wrong-digest', message: `${path} does not fit its digest` };
 }

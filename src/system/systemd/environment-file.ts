@@ -1,4 +1,4 @@
-/** The one reader of a file of variables, by the rules for `EnvironmentFile=` in systemd.exec(5). They are not those of a shell. */
+/** The one reader and writer of a file of variables, by the rules for `EnvironmentFile=` in systemd.exec(5). They are not those of a shell. */
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -30,3 +30,8 @@ export const listAssignments = (text: string): readonly (readonly [name: string,
 
 export const parseEnvironmentFile = (text: string): Variables =>
   Object.fromEntries(listAssignments(text).filter(([name]) => /^[A-Za-z_]\w*$/.test(name)));
+
+/** In double quotes, systemd keeps each character, also a line break. */
+export const formatEnvironmentFile = (
+  variables: readonly (readonly [name: string, value: string])[],
+): string => variables.map(([name, value]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`).join('');

@@ -62,7 +62,7 @@ async function readStoredSecrets(folder: string): Promise<readonly StoredSecret[
   const secrets: StoredSecret[] = [];
   for (const entry of entries.filter(file => file.isFile() && !file.name.endsWith('.sign'))) {
     const text = await readFile(join(entry.parentPath, entry.name), 'utf8');
-    secrets.push({ parameter: entry.name, lines: text.split('\n') });
+    secrets.push({ parameter: entry.name, lines: text.split(/\r?\n/) });
   }
   return secrets;
 }

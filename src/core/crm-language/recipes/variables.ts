@@ -1,10 +1,12 @@
 /** The values `env-NAME` of a recipe. Each becomes the parameter of the same name of its unit, exactly as it is written. */
+
 import { type Failure, failWithAny } from '../../base/failure.ts';
+import { isVariableParameter, VARIABLE_PREFIX } from '../../model/unit-variables.ts';
 import type { Template } from './definition.ts';
 import { TEXT, type Values } from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
 
-export const isVariableKey = (key: string): boolean => key.startsWith('env-');
+export const isVariableKey = (key: string): boolean => key.startsWith(VARIABLE_PREFIX);
 
 const ANY_VARIABLE: TemplateParameter = {
   type: TEXT,
@@ -34,10 +36,10 @@ export function splitVariables(
 export const checkVariables = (recipe: string, variables: ReadonlyMap<string, string>): Failure | undefined =>
   failWithAny(
     [...variables].flatMap(([key, value]) => {
-      if (!/^env-[A-Za-z_]\w*$/.test(key))
+      if (!isVariableParameter(key))
         return `${recipe} cannot use ${key}: the name of a variable has letters, digits and "_", and begins with no digit`;
       if (/\p{Cc}/u.test(value))
-        return `${recipe} cannot use a line break or another control character in ${key}; leave it out here, and store the value with "cibsecret set"`;
+        return `${recipe} cannot use a line break or another control character in ${key}; leave it out here, and store the value with "cibsecret --whole-input set"`;
       return [];
     }),
   );

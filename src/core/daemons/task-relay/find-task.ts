@@ -1,4 +1,5 @@
 import { findResourcePart } from '../../cib/resource-index.ts';
+import { findUnitParameters } from '../../cib/unit-parameters.ts';
 import type { NodeTask, TaskMessage, TaskSubject } from '../../messages/node-tasks.ts';
 import { findBundleId, stripInstanceNumber } from '../../model/names.ts';
 import { isServiceUnit } from '../../model/service-units.ts';
@@ -24,8 +25,14 @@ export function findTask(
 
   const subject = findSubject(cib, id);
   if (subject === undefined) return `${id} is no configured primitive resource`;
+  if (kind === 'log') return { kind, ...subject, ...findVariables(cib, subject.resource) };
   const isUnit = subject.agent !== undefined && isServiceUnit(subject.agent);
   return kind === 'reload' && !isUnit ? `${id} is no service of systemd` : { kind, ...subject };
+}
+
+function findVariables(cib: XmlElement | undefined, id: string): Pick<TaskSubject, 'variables'> {
+  const variables = (cib && findUnitParameters(cib, id))?.variables ?? [];
+  return variables.length === 0 ? {} : { variables: variables.map(([name, value]) => ({ name, value })) };
 }
 
 /** Returns nothing if rules choose among several addresses. */
