@@ -71,7 +71,7 @@ interface Procedure {
   readonly events?: typeof EVENTS;
 }
 
-const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
+export const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
 
 const hasAllVotes = (trial: Trial): boolean =>
   !trial.quorumDevice || trial.hosts.every(({ isOn, active }) => !isOn || active.has('corosync-qdevice'));
@@ -155,7 +155,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
       'the votes': hasAllVotes(trial),
     }),
   },
-  'drill of a service': drill('service web'),
+  'drill of a service': { ...drill('service web'), bystander: 'db' },
   'drill of a fencing': drill('fence b'),
   'drill of a cut': drill('cut b'),
   restore: {

@@ -22,7 +22,7 @@ export interface SweptHosts {
   readonly isRepeatable?: boolean;
 }
 
-class Killed extends Error {}
+export class Killed extends Error {}
 
 /** Like SIGINT, but not for the test runner. Returns whether a procedure runs. */
 export function interruptProcedures(): boolean {
