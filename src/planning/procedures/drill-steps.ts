@@ -16,6 +16,7 @@ import {
   type Drill,
   type DrillContext,
   describeFault,
+  findDrillScope,
   findNotice,
   listUnmovedServices,
   planDrill,
@@ -25,6 +26,7 @@ import { listLocations } from './holds.ts';
 import { describeActivity, findMaintenance, findNodeOf, findTrouble, listFailureKeys } from './outlook.ts';
 import { beginProcedure } from './procedure.ts';
 import { listClientNodes } from './reachability.ts';
+import { selectServices } from './scope.ts';
 import type { SwitchoverRequest } from './stage.ts';
 import { listArrivals, listRuns, MOVE_WATCH_MS, requireWatch } from './watch.ts';
 
@@ -89,7 +91,7 @@ export function decideDrill(facts: DrillFacts, goal: DrillGoal, past: Past<Drill
       testAddresses(situation) ??
       report
     );
-  const activity = describeActivity(present);
+  const activity = describeActivity(present, findDrillScope(present.status, drill));
   return (
     requireCleanup(situation) ??
     requireNode(situation) ??
@@ -149,7 +151,7 @@ function findNewTrouble(situation: Situation): string | undefined {
   const { drill, present, past } = situation;
   if (isFencedAgain(situation)) return `${drill.node} was fenced again after its return`;
   const report = past.attempts.map(({ action }) => action).find(action => action.kind === 'report');
-  return report && findTrouble(present.status, report.knownFailures);
+  return report && findTrouble(present.status, report.knownFailures, findDrillScope(present.status, drill));
 }
 
 const isLasting = ({ kind, repeats }: Drill): boolean => kind === 'cut' || repeats === true;
@@ -214,7 +216,8 @@ function moveBack({ input, present, drill, staysMoved, past }: Situation): Next 
 }
 
 function requireServices({ present, drill, past }: Situation): Next | undefined {
-  const [outage] = listOutages(present.status, takeCensus(drill.services));
+  const services = selectServices(drill.services, findDrillScope(present.status, drill));
+  const [outage] = listOutages(present.status, takeCensus(services));
   return outage && (waitAtMost(past, outage.id, READY_MS) ?? stop('the cluster is not restored'));
 }
 

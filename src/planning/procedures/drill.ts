@@ -25,6 +25,7 @@ import { findService, listDestabilized, listLosses, listServices, type Service }
 import { type Decision, stop, waitFor } from './decision.ts';
 import { selectObstacles } from './move-findings.ts';
 import { describeActivity, findMaintenance, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import { findScope, type Scope, selectServices, WHOLE_CLUSTER } from './scope.ts';
 import type { Consent } from './stage.ts';
 
 export const DAEMONS = ['pacemakerd', 'corosync', 'sbd'] as const;
@@ -64,6 +65,10 @@ export interface Drill extends DrillRequest {
 
 type Refusal = { readonly refusals: readonly string[] };
 
+/** The fault of a node concerns each service. */
+export const findDrillScope = (status: ClusterStatus, { kind, subject = '' }: DrillRequest): Scope =>
+  kind === 'service' ? findScope(status, [subject]) : WHOLE_CLUSTER;
+
 export function planDrill(
   input: ScheduleInput,
   request: DrillRequest,
@@ -71,7 +76,7 @@ export function planDrill(
 ): Drill | Refusal {
   const present = schedule(input);
   const { status } = present;
-  const activity = describeActivity(present);
+  const activity = describeActivity(present, findDrillScope(status, request));
   const trouble =
     findTrouble(status, listFailureKeys(status)) ?? (activity && `the cluster is busy: ${activity}`);
   if (trouble) return { refusals: [trouble] };
@@ -225,10 +230,11 @@ export function requireRecovery(
   const isGone = fencing !== undefined && status.nodeByName.get(node)?.online !== true;
   if (kind !== 'service' && !isGone && !hasJoined)
     return waitFor(kind === 'daemon' ? `the return or the fencing of ${node}` : `the fencing of ${node}`);
-  const results = listRecoveryResults(drill, events);
+  const scope = findDrillScope(status, drill);
+  const results = listRecoveryResults(drill, events).filter(({ resource }) => scope(resource));
   const relapse = findRelapse(results);
   if (relapse !== undefined) return stop('the drill has failed', relapse);
-  const activity = describeActivity(present);
+  const activity = describeActivity(present, scope);
   if (activity !== undefined) return waitFor(activity);
   // A host can boot so quickly that a service returns there, after it has failed on all others.
   const failedActions = results.flatMap(event =>
@@ -236,7 +242,8 @@ export function requireRecovery(
       ? `the ${event.operation} of ${event.resource} has failed on ${event.node}`
       : [],
   );
-  const losses = describeLosses(status, drill, listServices(status));
+  const services = selectServices(drill.services, scope);
+  const losses = describeLosses(status, { ...drill, services }, listServices(status));
   const lines = [...failedActions, ...losses.map(loss => `${loss} after the failover`)];
   return lines.length > 0 ? stop('the drill has failed', ...lines) : undefined;
 }

@@ -22,7 +22,7 @@ import { replaceLocations } from './holds.ts';
 import { isAwaitedSlot, requireAdmission, selectObstacles } from './move-findings.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
-import { findScope, type Scope, WHOLE_CLUSTER } from './scope.ts';
+import { findScope, type Scope, selectServices, WHOLE_CLUSTER } from './scope.ts';
 import { warnAboutArrivals } from './serving.ts';
 import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
@@ -106,7 +106,7 @@ function decideWhenIdle(
   const { status } = present;
   const { request, stages, position, prefix } = procedure;
   const scope = findMoveScope(status, request, procedure);
-  const services = procedure.services.filter(({ copies }) => copies.some(({ resource }) => scope(resource)));
+  const services = selectServices(procedure.services, scope);
   const misses = listMisses(status, { ...procedure, services });
   if (misses.length > 0) return stop(...misses);
   const stage = stages[position];

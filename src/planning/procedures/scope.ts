@@ -10,11 +10,15 @@ import {
 } from '../../core/health/ties.ts';
 import { findBundleId, stripInstanceNumber } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import type { Service } from './copies.ts';
 
 /** Whether a primitive, or one of its instances, concerns the procedure. */
 export type Scope = (resource: string) => boolean;
 
 export const WHOLE_CLUSTER: Scope = () => true;
+
+export const selectServices = (services: readonly Service[], isInScope: Scope): readonly Service[] =>
+  services.filter(({ copies }) => copies.some(({ resource }) => isInScope(resource)));
 
 /** `ids` name the changed services, or parts of them. */
 export function findScope(status: ClusterStatus, ids: readonly string[]): Scope {
