@@ -30,6 +30,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   git: 1,
   'guest-nodes': 2,
   guide: 1.5,
+  jobs: 5,
   'healing-upgrade': 1.5,
   installation: 3.5,
   'keepalived-guide': 3,
@@ -126,6 +127,10 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/crmsh/procedures src/planning', 'procedures restore roll drill'],
   ['src/crmsh/agents src/planning/agents', 'slow-unit agents-manual'],
   ['src/crmsh', 'first-cluster agents-manual git'],
+  [
+    'src/host/agents/systemd-timer.ts src/host/watch/job-watch.ts src/host/watch/timer-watch.ts src/host/watch/read-job.ts src/host/watch/due-times.ts src/core/events/jobs.ts src/core/daemons/recorder/jobs.ts',
+    'jobs',
+  ],
   ['src/host/agents src/system/systemd', 'systemd dying-units secrets resource-log'],
   ['src/core/daemons/executor/verify-writes.ts src/host/watch/write-tests.ts', 'failed-volumes'],
   [

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import * as executor from '../core/daemons/executor/executor.ts';
+import type { JobReport } from '../core/events/job-report.ts';
 import { createClockOffsetMeter, now } from '../system/clock.ts';
 import type { AgentEvent, AgentRunner } from './agents/agent-runner.ts';
 import type { AlertRunner } from './agents/alert-runner.ts';
@@ -19,6 +20,7 @@ import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
 import { ConnectionReset } from './watch/connection-reset.ts';
 import { thawBeforeStop } from './watch/frozen-volume.ts';
+import { JobWatch } from './watch/job-watch.ts';
 import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 import { WriteTests } from './watch/write-tests.ts';
@@ -53,6 +55,7 @@ export class PacemakerExecd {
   readonly #resets: ConnectionReset;
   readonly #writeTests: WriteTests;
   readonly #services: ServiceWatch;
+  readonly #jobs: JobWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') void this.#certificates.check();
     this.#loop.post(event);
@@ -87,13 +90,17 @@ export class PacemakerExecd {
     });
     const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
-      reply: ({ reply }) => this.#listener.reply(reply),
+      reply: ({ reply }) => {
+        this.#listener.reply(reply);
+        if (reply.kind === 'listed') this.#jobs.repeatReports();
+      },
       spawn: effect => {
         this.#writeTests.beginAction(effect);
         void this.#agents.spawn(
           effect,
           create => this.#parts.runAgent(effect, create),
           async () => {
+            await this.#jobs.beforeAgent(effect);
             await this.#parts.beforeAgent(effect);
             await thawBeforeStop(effect, log);
             await this.#resets.beforeAgent(effect);
@@ -110,8 +117,11 @@ export class PacemakerExecd {
         void requestUrl(request, answer =>
           this.#loop.post({ kind: 'url-answered', effect, resource, answer }),
         ),
-      'run-task': ({ id, task }) =>
-        void this.#agents.runTask(task).then(answer => this.#loop.post({ kind: 'task-ended', id, answer })),
+      'run-task': ({ id, task }) => {
+        const running =
+          task.kind === 'run-job' ? this.#jobs.startRun(task.resource) : this.#agents.runTask(task);
+        void running.then(answer => this.#loop.post({ kind: 'task-ended', id, answer }));
+      },
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => void this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {
@@ -164,8 +174,13 @@ export class PacemakerExecd {
     this.#writeTests = new WriteTests(this.#parts.records);
     this.#services = new ServiceWatch({ ...services, parts: this.#parts, hint: passHint ?? post });
     this.#resets = new ConnectionReset(services);
+    this.#jobs = new JobWatch({
+      send: report => this.#sendJobReport(report),
+      warn: text => log.write('warning', text),
+    });
     this.#agents = agents(event => {
       void this.#resets.afterAgent(event);
+      this.#jobs.afterAgent(event);
       this.#writeTests.passEvent(event, tested => this.#parts.passEvent(tested, post));
     });
     this.#alerts = alerts(event => this.#loop.post(event));
@@ -179,7 +194,9 @@ export class PacemakerExecd {
     const { paths, localBus } = this.#configuration;
     await this.#endLeftovers();
     void this.#resets.deleteLeftTables();
-    this.#loop.post({ kind: 'started', activeResources: this.#activeResources.read() });
+    const activeResources = this.#activeResources.read();
+    this.#loop.post({ kind: 'started', activeResources });
+    for (const action of activeResources) this.#jobs.watch(action);
     await this.#listener.listen(paths.executorSocket, this.#clientAccount);
     this.#certificates.start();
     // Corosync itself keeps the node a member.
@@ -191,6 +208,12 @@ export class PacemakerExecd {
       log: (level, text) => this.#log.write(level, text),
       handlers: { membership: () => undefined, message: () => undefined },
     });
+  }
+
+  #sendJobReport(report: JobReport): boolean {
+    const { isListed } = this.#loop.state;
+    if (isListed) this.#listener.reply({ kind: 'job', report });
+    return isListed;
   }
 
   /** A killed process can still complete a system call, such as a mount. So no action starts before it has ended. */

@@ -20,6 +20,7 @@ import { checkSameDisks } from './same-disks.ts';
 import { type Check, type NewService, normalizeFolder, toParameterMap } from './services.ts';
 import { checkStarters } from './starters.ts';
 import { runTests } from './tests.ts';
+import { checkCalendars } from './timers.ts';
 import { readUnits, type Units } from './units.ts';
 
 type CreateCheck = (services: readonly NewService[], units: Units) => Check | undefined;
@@ -27,6 +28,7 @@ type CreateCheck = (services: readonly NewService[], units: Units) => Check | un
 /** `checkStarters` finds `boot-mount` and more of `boot-start`, and `findLeftFiles` finds `left-files`. */
 const CHECKS: Readonly<Record<Exclude<HostHarm, 'boot-mount' | 'left-files'>, readonly CreateCheck[]>> = {
   'boot-start': [checkAutostart, checkPostgresqlStart],
+  'no-calendar': [checkCalendars],
   'present-mount': [checkPresentMounts],
   'same-disk': [checkSameDisks],
   'hidden-files': [checkHiddenFiles],

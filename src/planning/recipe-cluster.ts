@@ -1,6 +1,7 @@
 import type { TargetCluster } from '../core/crm-language/recipes/definition.ts';
 import { findGatePlace } from '../core/health/gates.ts';
 import { getPrimitiveId, indexResources, listCompanions, listPrimitiveIds } from '../core/health/ties.ts';
+import { listPromotables } from '../core/health/weaknesses.ts';
 import { getTopResource } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';
@@ -32,6 +33,11 @@ function canMoveAlone(status: ClusterStatus, id: string): boolean {
   return !hasInstances && !followsPrimary;
 }
 
+function findPromotable(status: ClusterStatus, id: string): string | undefined {
+  const resource = indexResources(status).get(id);
+  return resource && listPromotables(status).find(top => top === getTopResource(resource))?.id;
+}
+
 /** The facts that a recipe can depend on. */
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
   const voters = status.nodes.filter(({ kind }) => kind === 'cluster');
@@ -42,6 +48,7 @@ export function describeTargetCluster(status: ClusterStatus): TargetCluster {
     hasOneQuorum,
     listMountPoints: resource => listMountPoints(status, resource),
     canMoveAlone: resource => canMoveAlone(status, resource),
+    findPromotable: resource => findPromotable(status, resource),
     findGatePlace: service => findGatePlace(status, service),
   };
 }

@@ -17,6 +17,7 @@ import { findRunBegin } from '../core/operation-history/runs.ts';
 import { getDisplayId } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { listRecords } from '../core/status/history/doubts.ts';
+import { type JobSummary, summarizeJobs } from './jobs.ts';
 import type { Places } from './places.ts';
 import { judgeReadiness, type Readiness } from './service-readiness.ts';
 
@@ -38,6 +39,7 @@ export interface ServiceFacts {
   readonly hasDowntime: boolean;
   readonly addresses: readonly { readonly address: string; readonly nodes: readonly string[] }[];
   readonly checks: readonly ServiceCheck[];
+  readonly jobs: readonly JobSummary[];
   readonly nodes: readonly Readiness[];
 }
 
@@ -70,6 +72,7 @@ export function describeService(status: ClusterStatus, id: string, places: Place
     hasDowntime: listDowntimeParts(status, id).length > 0,
     addresses: listAddresses(status, leaves),
     checks: listChecks(status, leaves),
+    jobs: summarizeJobs(status, leaves),
     nodes: judgeReadiness(status, tops, places),
   };
 }

@@ -5,9 +5,11 @@ import { listServiceParts, type ServiceParts } from '../core/cib/service-parts.t
 import { listLeaves } from '../core/health/copies.ts';
 import { hasCopyState } from '../core/health/postgresql.ts';
 import type { ServiceState } from '../core/health/service-states.ts';
+import type { TimeZone } from '../core/model/calendar.ts';
 import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { getDisplayId } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
+import { describeJob, type JobSummary } from './jobs.ts';
 import type { Places } from './places.ts';
 import { describeService, type ServiceFacts } from './service-facts.ts';
 import type { Readiness } from './service-readiness.ts';
@@ -23,6 +25,7 @@ export interface ServiceSummary {
   readonly addresses: readonly string[];
   /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL or Redis. */
   readonly spares: readonly { readonly node: string; readonly role: string }[];
+  readonly jobs: readonly JobSummary[];
   /** The ids of its top-level resources, and of the constraints among them. */
   readonly parts: readonly string[];
 }
@@ -79,6 +82,7 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
       ...listNodes('replica').map(node => ({ node, role: nameReplica(status, id, node) })),
       ...(state === 'off' ? [] : spares).map(node => ({ node, role: 'spare' })),
     ],
+    jobs: facts.jobs,
     parts: [id, ...parts.addresses, ...parts.companions, ...parts.constraints],
   };
 }
@@ -99,14 +103,15 @@ const STATE_WORDS: Readonly<Record<ServiceState['state'], string>> = {
   off: 'stopped',
 };
 
-function nameState({ state, serves, hasPrimary }: ServiceSummary): string {
+function nameState({ id, state, serves, hasPrimary, jobs }: ServiceSummary): string {
   if (state !== 'running') return STATE_WORDS[state];
   if (serves === false) return 'does not serve';
   if (hasPrimary) return 'primary';
+  if (jobs.some(({ resource }) => resource === id)) return 'scheduled';
   return serves ? 'serves' : STATE_WORDS.running;
 }
 
-function formatCells(service: ServiceSummary): readonly string[] {
+function formatCells(service: ServiceSummary, timeZone: TimeZone): readonly string[] {
   const { id, state, nodes, addresses, spares } = service;
   const hasPlace = nodes.length > 0 && (state === 'running' || state === 'unstable');
   const byRole = [...Map.groupBy(spares, ({ role }) => role)];
@@ -115,11 +120,15 @@ function formatCells(service: ServiceSummary): readonly string[] {
     hasPlace ? `${nameState(service)} on ${nodes.join(', ')}` : nameState(service),
     addresses.join(', '),
     byRole.map(([role, same]) => `${role}: ${same.map(({ node }) => node).join(', ')}`).join('; '),
+    service.jobs.map(job => describeJob(job, timeZone)).join('; '),
   ];
 }
 
-export function formatServiceLines(services: readonly ServiceSummary[]): readonly string[] {
-  const rows = services.map(formatCells);
+export function formatServiceLines(
+  services: readonly ServiceSummary[],
+  timeZone: TimeZone = () => 0,
+): readonly string[] {
+  const rows = services.map(service => formatCells(service, timeZone));
   const widths = rows[0]?.map((_, i) => Math.max(...rows.map(row => row[i]?.length ?? 0))) ?? [];
   return rows.map(row =>
     row

@@ -4,6 +4,7 @@ import { NODE_STATES } from '../core/health/overview.ts';
 import { listStalledDatabases } from '../core/health/postgresql.ts';
 import { selectFailures, selectWarnings } from '../core/health/problems.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
+import { type JobState, RUN_RESULTS } from '../core/model/jobs.ts';
 import { INFINITY } from '../core/model/score.ts';
 import { hideEmbedded, isSecret } from '../core/model/secrets.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
@@ -12,6 +13,7 @@ import { INTERNAL_ATTRIBUTES } from '../core/report/status/node-attributes.ts';
 import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/history/fail-counts.ts';
+import { listJobs, type TimerJob } from '../core/status/jobs.ts';
 import { attribute } from '../core/xml/element.ts';
 import type { ClusterState } from './cluster.ts';
 import { METRICS, type MetricName } from './metric-definitions.ts';
@@ -83,6 +85,7 @@ export function listGauges(
     ownGauge('pacemaker_resource_active', active),
     ownGauge('pacemaker_resource_down', down),
     ownGauge('pacemaker_resource_serving', listServing(state.status)),
+    ...listJobGauges(listJobs(state.status)),
     ownGauge(
       'pacemaker_fail_count',
       measureOnNodes(state.status, (_, count) => count),
@@ -105,6 +108,32 @@ const listServing = (status: ClusterStatus): readonly Sample[] =>
   listCheckedCopies(status)
     .filter(({ note }) => note !== undefined && note.state !== 'starting')
     .map(({ id, node, note }) => [{ resource: id, node: node.name }, note?.state === 'serves']);
+
+function listJobGauges(jobs: readonly TimerJob[]): readonly GaugeValues[] {
+  const listTimes = (readTime: (state: JobState) => number | undefined): readonly Sample[] =>
+    jobs.flatMap(({ timer, state }): readonly Sample[] => {
+      const time = readTime(state);
+      return time === undefined ? [] : [[{ resource: timer.id }, time / 1000]];
+    });
+  const running = jobs.map(
+    ({ timer, state }): Sample => [{ resource: timer.id }, state.runningSince !== undefined],
+  );
+  const results = jobs.flatMap(({ timer, state }) =>
+    RUN_RESULTS.map((result): Sample => [{ resource: timer.id, result }, state.last?.result === result]),
+  );
+  return [
+    ownGauge('pacemaker_job_running', running),
+    ownGauge(
+      'pacemaker_job_last_run_timestamp_seconds',
+      listTimes(({ last }) => last?.time),
+    ),
+    ownGauge('pacemaker_job_last_result', results),
+    ownGauge(
+      'pacemaker_job_next_run_timestamp_seconds',
+      listTimes(({ next }) => next),
+    ),
+  ];
+}
 
 const COLOURS = ['green', 'yellow', 'red'];
 

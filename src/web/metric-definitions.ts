@@ -51,6 +51,26 @@ export const METRICS = {
     labels: ['resource', 'node'],
     help: 'Whether the check-url of a running resource serves; absent while it starts or is not checked',
   },
+  pacemaker_job_running: {
+    type: 'gauge',
+    labels: ['resource'],
+    help: 'Whether the job of a timer is running',
+  },
+  pacemaker_job_last_run_timestamp_seconds: {
+    type: 'gauge',
+    labels: ['resource'],
+    help: 'When the last run of a job that is over has begun, or was due if it was missed',
+  },
+  pacemaker_job_last_result: {
+    type: 'gauge',
+    labels: ['resource', 'result'],
+    help: 'Whether that run has the result: succeeded, failed, cut-off or missed',
+  },
+  pacemaker_job_next_run_timestamp_seconds: {
+    type: 'gauge',
+    labels: ['resource'],
+    help: 'The next due time of an active timer with OnCalendar=',
+  },
   pacemaker_fail_count: {
     type: 'gauge',
     labels: ['node', 'resource'],

@@ -161,10 +161,10 @@ export const READERS = [
   ),
   ...inLevel('sbd', 'status'),
   ...inLevel('script', 'list show verify'),
-  ...inLevel('service', 'list'),
+  ...inLevel('service', 'list run'),
   ...inLevel('template', 'list new load edit show delete'),
   ...inLevel('POST', '/login /logout /session /plan /validation /alerts/{id}/test /fencing/{device}/test'),
-  ...inLevel('POST', '/nodes/{name}/check /resources/{id}/reload'),
+  ...inLevel('POST', '/nodes/{name}/check /resources/{id}/reload /services/{id}/run'),
   ...inLevel('POST', '/resources/{id}/cleanup /resources/{id}/refresh /resources/{id}/retry'),
   ...inLevel('DELETE', '/procedures/{id}'),
 ];

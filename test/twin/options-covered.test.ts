@@ -29,6 +29,7 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'reset-connections': 'Pacemaker has no such option.',
   'same-files': 'Only the check of a node reads it, which Pacemaker lacks.',
   storage: 'Only the check of a change reads it, which Pacemaker lacks.',
+  'needs-calendar': 'Like storage.',
   'may-lose': 'Like storage.',
   ...Object.fromEntries(
     ACCEPTANCE_OPTIONS.map(({ name }) => [name, 'Only the health reads it, which Pacemaker lacks.']),

@@ -5,15 +5,12 @@
 
 import { parseInteger } from '../base/integer.ts';
 import { memoize } from '../base/memoize.ts';
-import { type JobState, RUN_RESULTS } from '../model/jobs.ts';
+import { type JobState, type JobStates, RUN_RESULTS } from '../model/jobs.ts';
 import { attribute, element, type XmlElement } from '../xml/element.ts';
 import { findNotesElement } from './healing-notes.ts';
 import { readText } from './note-fields.ts';
 
 export const JOB_STATES = 'job_states';
-
-/** By the ids of the timers. */
-export type JobStates = ReadonlyMap<string, JobState>;
 
 const formatJob = ([resource, { node, next, runningSince, last }]: readonly [string, JobState]): XmlElement =>
   element('job', {

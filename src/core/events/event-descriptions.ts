@@ -24,6 +24,7 @@ export const EVENT_DESCRIPTIONS: Readonly<Record<Fact['kind'], string>> = {
   settled: 'The scheduler has found nothing more to do.',
   healing:
     '[Self-healing](../operating/self-healing.md) has found a service down, has started it, or has given it up.',
+  job: 'A run of a [job](../operating/own-application.md#run-a-job) has begun, has ended or was missed, or its next due time has changed.',
   weakness: 'A [weakness](#weaknesses) has begun or ended.',
   alert: 'The DC has sent the [alert](#alerts) for an incident.',
   'requested-state': 'A standby or a maintenance has begun, has got its [reminder](#alerts), or has ended.',

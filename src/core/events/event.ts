@@ -6,6 +6,7 @@ import {
   BOOLEAN,
   COUNT,
   list,
+  maybe,
   number,
   oneOf,
   optional,
@@ -16,6 +17,7 @@ import {
   variants,
 } from '../base/shape.ts';
 import type { Instant } from '../base/time.ts';
+import { RUN_RESULTS } from '../model/jobs.ts';
 import { convertOldEvent } from './old-forms.ts';
 
 const open = <Fields extends Readonly<Record<string, Shape<unknown>>>>(fields: Fields) =>
@@ -194,6 +196,18 @@ const FACT = variants('kind', {
     outage: TEXT,
     /** A person has requested the good attempt. */
     isRequested: FLAG,
+  }),
+  /** See `jobs.ts`. `scheduled`: only `next` or the node is new. `ended`: the result is unknown. `removed`: the timer was deleted. */
+  job: open({
+    resource: TEXT,
+    node: TEXT,
+    state: oneOf(...RUN_RESULTS, 'running', 'ended', 'scheduled', 'removed'),
+    /** The begin and the end of the run. For missed runs, the first due time and a time after the last one. */
+    from: maybe(number()),
+    to: maybe(number()),
+    /** The next due time. */
+    next: maybe(number()),
+    reason: maybe(TEXT),
   }),
   /** See `weaknesses.ts`. */
   weakness: open({

@@ -140,6 +140,7 @@ function addEvent(group: Group, event: ClusterEvent): void {
 export const isAside = ({ kind }: ClusterEvent): boolean =>
   kind === 'weakness' ||
   kind === 'check' ||
+  kind === 'job' ||
   kind === 'alert' ||
   kind === 'requested-state' ||
   kind === 'pause';

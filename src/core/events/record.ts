@@ -1,7 +1,7 @@
 /**
  * The record: the newest events, sorted by `order`. Merging is a union, so nodes that have received the same events have the
  * same record, whatever their sequence was. Of two events with one id, the earlier one stays.
- * A full record first drops the routine of agents and outdated attempts of `self-heal`, and then its oldest events.
+ * A full record first drops good runs of jobs, the routine of agents and outdated attempts of `self-heal`, and then its oldest events.
  */
 
 import { memoize } from '../base/memoize.ts';

@@ -3,6 +3,7 @@
 import { isAgentNote } from '../model/agent-notes.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { isScore } from './incidents.ts';
+import { findOutdatedRuns } from './jobs.ts';
 
 /** The latest scores stay, even if other events fill the record. */
 const KEPT_EVENTS = 200;
@@ -41,6 +42,7 @@ function* findOutdatedAttempts(events: readonly ClusterEvent[]): Generator<reado
 }
 
 export function* findDispensable(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
+  yield* findOutdatedRuns(events);
   yield* findRoutineSeries(events);
   yield* findOutdatedAttempts(events);
 }

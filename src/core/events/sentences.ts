@@ -8,6 +8,7 @@ import { EXECUTION } from '../model/operation-status.ts';
 import { formatAgentWords, formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence, Precision } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from './event.ts';
+import { describeJobEvent, isBadRun } from './jobs.ts';
 
 const conjugate = (names: readonly string[], singular: string, plural: string): string =>
   `${formatList(names)} ${names.length === 1 ? singular : plural}`;
@@ -69,6 +70,8 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       return [event.isOver ? `no longer true: ${event.text}` : event.text];
     case 'healing':
       return [describeHealing(event)];
+    case 'job':
+      return describeJobEvent(event);
     case 'alert':
     case 'requested-state':
     case 'input':
@@ -92,6 +95,8 @@ export function isProblem(event: ClusterEvent): boolean {
       return event.isOver !== true;
     case 'healing':
       return event.state !== 'recovered';
+    case 'job':
+      return isBadRun(event);
     case 'quorum':
       return !event.hasQuorum;
     case 'request':

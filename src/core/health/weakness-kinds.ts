@@ -5,6 +5,7 @@ import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
 import { findFailedAlerts } from './failed-alerts.ts';
 import { findFailedUnfencings } from './fencing-attempts.ts';
 import { findInternalErrors } from './internal-errors.ts';
+import { findBadRuns } from './jobs.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
 import { findExpiringCertificates } from './node-problems.ts';
 import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
@@ -289,6 +290,15 @@ export const WEAKNESS_KINDS = {
     page: 'concepts/resources.md#a-service-and-its-parts',
     warns: 'yes',
     alerts: { no: 'requested' },
+  },
+  'bad-run': {
+    finders: [findBadRuns],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning: 'The last run of a job has failed, was cut off or was missed. The next good run ends that.',
+    page: 'operating/own-application.md#run-a-job',
+    warns: 'yes',
+    alerts: { afterSeconds: 0 },
   },
   'gate-not-open': {
     finders: [findClosedGates],

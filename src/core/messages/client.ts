@@ -149,6 +149,8 @@ const CLIENT_REQUEST = variants('kind', {
   log: record({ resource: name<ResourceId>(), node: NODE }),
   /** Runs `ExecReload=` of the unit of a primitive on a node. The reply follows its end. */
   reload: record({ resource: name<ResourceId>(), node: NODE }),
+  /** Starts the job of a timer that is active on the node. The reply follows the begin of the run. */
+  'run-job': record({ resource: name<ResourceId>(), node: NODE }),
   /** Runs the check of a host. The reply follows its end. */
   check: record({ node: NODE }),
   /** Looks for the harms that a change would do on a cluster node, and runs its tests there. */

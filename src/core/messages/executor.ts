@@ -26,6 +26,7 @@ import {
 } from '../base/shape.ts';
 import type { Duration, Instant } from '../base/time.ts';
 import type { UnitOnDisk } from '../cib/units-on-disks.ts';
+import { JOB_REPORT } from '../events/job-report.ts';
 import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
@@ -289,6 +290,8 @@ export const EXECUTOR_REPLY = variants('kind', {
   }),
   /** `failure` is the outcome of an agent that has not succeeded. */
   'alert-ended': openRecord({ key: ANY_TEXT, failure: optional(ANY_TEXT) }),
+  /** It has no acknowledgement: the last report of each timer follows each reply `listed`. */
+  job: openRecord({ report: JOB_REPORT }),
   pong: openRecord({}),
   'task-ended': openRecord({ id: ANY_TEXT, answer: RAW_TASK_ANSWER }),
   result: openRecord({ result: RESULT }),

@@ -51,6 +51,8 @@ const CANDIDATE = record({
   servesAddress: BOOLEAN,
   /** The cluster is to take it over while it runs, as in a maintenance. */
   mayBeActive: BOOLEAN,
+  /** A timer with the option `needs-calendar`. */
+  needsCalendar: optional(BOOLEAN),
   /** The mount points that the same change adds. */
   newMountPoints: list(TEXT),
   /** For a disk that only one host may mount: its own folder, and those of the existing file systems. Otherwise empty. */
@@ -290,6 +292,7 @@ export function decodeCandidate(xml: XmlElement): Candidate {
     guidesAddress: readFlag('guidesAddress'),
     servesAddress: readFlag('servesAddress'),
     mayBeActive: readFlag('mayBeActive'),
+    ...(readFlag('needsCalendar') && { needsCalendar: true }),
     newMountPoints: childrenNamed(xml, 'mount_point').map(point => readText(point, 'path')),
     managedMountPoints: childrenNamed(xml, 'managed_mount_point').map(point => readText(point, 'path')),
     rivalDisks: childrenNamed(xml, 'disk').map(disk => ({

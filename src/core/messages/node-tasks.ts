@@ -1,6 +1,6 @@
 /**
  * The tasks that a client can request from the executor of any node, their messages, and the XML form of these. A task needs root on
- * that node, or its network: it reads the log of a resource, reloads a unit, checks the host, inspects it for a change, lists the ports of a
+ * that node, or its network: it reads the log of a resource, reloads a unit, starts a job, checks the host, inspects it for a change, lists the ports of a
  * resource, or connects to an address of the cluster.
  */
 
@@ -57,6 +57,7 @@ export const TASK_TIMEOUTS_MS = {
   log: { peer: 4900, executor: 4400, host: 4000 },
   // By default, systemd gives a reload 90 s.
   reload: { peer: 122_000, executor: 121_000, host: 120_000 },
+  'run-job': { peer: 22_000, executor: 21_000, host: 20_000 },
   check: { peer: 122_000, executor: 121_000, host: 120_000 },
   inspect: { peer: 27_000, executor: 26_000, host: 25_000 },
   'list-ports': { peer: 7000, executor: 6500, host: 6000 },
@@ -66,7 +67,7 @@ export const TASK_TIMEOUTS_MS = {
 
 /** The daemon of a remote node performs these. */
 export const REMOTE_TASK_KINDS = ['log', 'reload', 'check'] as const;
-const TASK_KINDS = [...REMOTE_TASK_KINDS, 'inspect', 'list-ports', 'connect'] as const;
+const TASK_KINDS = [...REMOTE_TASK_KINDS, 'inspect', 'list-ports', 'connect', 'run-job'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
 
 /** Ports of TCP. */
@@ -89,6 +90,7 @@ export const NODE_TASK = variants('kind', {
   check: record({}),
   inspect: record({ candidates: CANDIDATES, questions: optional(QUESTIONS) }),
   'list-ports': TASK_SUBJECT,
+  'run-job': TASK_SUBJECT,
   connect: record({ address: TEXT, ports: PORTS }),
 });
 export type NodeTask = TypeOf<typeof NODE_TASK>;

@@ -50,6 +50,7 @@ export function classifyRepetition(request: ClientRequest): Repetition {
     case 'events':
       return request.operation === 'query' ? 'query' : 'once';
     case 'reload':
+    case 'run-job':
     case 'check':
       return 'once';
     case 'inspect':

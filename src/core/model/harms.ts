@@ -21,6 +21,8 @@ const OF_HOSTS = {
   'boot-mount': 'anything but the cluster can mount the disk or the folder, as a line of /etc/fstab',
   'left-files':
     'the unit has a StateDirectory= on no disk that the cluster mounts for it, or is that of a database without a disk',
+  'no-calendar':
+    'the timer lacks OnCalendar=, or also counts from a boot or a start, which each host has at another time',
   'present-mount': 'a host has mounted the disk in another folder',
   'same-disk': 'another resource mounts the disk under another name',
   'hidden-files': 'a host has files in the mount point, which the disk would hide',

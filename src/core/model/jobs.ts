@@ -23,6 +23,13 @@ export interface JobState {
   readonly last: LastRun | undefined;
 }
 
+/** By the ids of the timers. */
+export type JobStates = ReadonlyMap<string, JobState>;
+
+/** The last run after the loss of the timer's node. */
+export const cutOffRun = ({ node, runningSince, last }: JobState): LastRun | undefined =>
+  runningSince === undefined ? last : { result: 'cut-off', time: runningSince, node, reason: undefined };
+
 export const isTimerAgent = (
   agent: { readonly standard: string; readonly type: string } | undefined,
 ): boolean =>

@@ -2,6 +2,7 @@
 import { parseProtocol } from '../cib/incarnations.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { listUnitParameters } from '../cib/unit-parameters.ts';
+import { isTimerAgent } from '../model/jobs.ts';
 import { PROTOCOL_VERSION } from '../model/version.ts';
 import { attribute, child, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
 
@@ -14,31 +15,36 @@ export interface MisreadChange {
   readonly mistake: string;
 }
 
-function findNewAgent(definition: XmlElement): string | undefined {
-  const isOwn = attribute(definition, 'class') === 'ocf' && attribute(definition, 'provider') === 'pacemaker';
-  return isOwn ? NEW_AGENTS.find(type => type === attribute(definition, 'type')) : undefined;
+function findAgentMistake(definition: XmlElement): string | undefined {
+  const [standard = '', provider, type = ''] = ['class', 'provider', 'type'].map(name =>
+    attribute(definition, name),
+  );
+  if (isTimerAgent({ standard, type })) return `can run the job of ${type} twice`;
+
+  const isNew = standard === 'ocf' && provider === 'pacemaker' && NEW_AGENTS.includes(type);
+  return isNew ? `lacks the agent ocf:pacemaker:${type}` : undefined;
 }
 
-/** Returns the new agent of each primitive and template that has one, by the id. */
-function mapNewAgents(cib: XmlElement): ReadonlyMap<string, string> {
+/** Returns the mistake for each primitive and template with a new agent or a timer, by the id. */
+function mapAgentMistakes(cib: XmlElement): ReadonlyMap<string, string> {
   const resources = sectionOf(cib, 'resources');
-  const agents = new Map<string, string>();
-  if (resources === undefined) return agents;
+  const mistakes = new Map<string, string>();
+  if (resources === undefined) return mistakes;
 
   for (const resource of walk(resources)) {
     const reference = attribute(resource, 'template');
     const template = reference === undefined ? undefined : child(resources, 'template', reference);
-    const agent = findNewAgent(template ?? resource);
-    if (agent !== undefined) agents.set(idOf(resource) ?? '', agent);
+    const mistake = findAgentMistake(template ?? resource);
+    if (mistake !== undefined) mistakes.set(idOf(resource) ?? '', mistake);
   }
-  return agents;
+  return mistakes;
 }
 
 function listNewAgents(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
-  const formerAgents = mapNewAgents(before);
-  return [...mapNewAgents(after)]
-    .filter(([id, agent]) => formerAgents.get(id) !== agent)
-    .map(([id, agent]) => ({ object: id, mistake: `lacks the agent ocf:pacemaker:${agent}` }));
+  const formerMistakes = mapAgentMistakes(before);
+  return [...mapAgentMistakes(after)]
+    .filter(([id, mistake]) => formerMistakes.get(id) !== mistake)
+    .map(([object, mistake]) => ({ object, mistake }));
 }
 
 const DATE_ATTRIBUTES = ['start', 'end', 'interval-origin'];

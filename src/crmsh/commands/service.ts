@@ -17,7 +17,7 @@ async function printServices(session: Session, { asJson }: { readonly asJson: bo
   if (asJson) session.writeLine(JSON.stringify({ services }, undefined, 2));
   else if (services.length === 0)
     session.info('the cluster has no service; "crm script list" shows the recipes');
-  else session.writeLine(formatServiceLines(services).join('\n'));
+  else session.writeLine(formatServiceLines(services, status.timeZone).join('\n'));
   return true;
 }
 
@@ -30,9 +30,20 @@ export const SERVICE_LEVEL: Level = {
       hasPlan: true,
       disturbsProcedures: false,
       help: `A service is a resource with its members, the addresses that are tied to it, and its watches and gates.
-"serves" means that its check-url answers; a service without one "runs".`,
+"serves" means that its check-url answers; a service without one "runs". A job also has its last run and its next due time.`,
       run: (session, { words }) => printServices(session, { asJson: words.includes('--json') }),
       complete: () => ['--json'],
+    },
+    run: {
+      usage: 'SERVICE [--plan]',
+      summary: 'run a job now, on the node that has its timer, and wait for its result',
+      effect: 'on-hosts',
+      hasPlan: false,
+      isProcedure: true,
+      disturbsProcedures: true,
+      help: `The command fails if the run fails or is cut off, and refuses if the job is running. The due times of the timer stay.`,
+      run: async (session, { words: [, ...words] }) => (await import('./run-job.ts')).runJob(session, words),
+      complete: completeService,
     },
     remove: {
       usage: 'SERVICE',

@@ -236,7 +236,7 @@ export class AgentRunner {
   }
 
   /** Never rejects. */
-  runTask(task: NodeTask): Promise<TaskAnswer> {
+  runTask(task: Exclude<NodeTask, { readonly kind: 'run-job' }>): Promise<TaskAnswer> {
     if (task.kind === 'check') return checkNode();
     if (task.kind === 'inspect') return inspectThisHost(task);
     if (task.kind === 'connect') return connectToPorts(task);

@@ -33,7 +33,7 @@ type UnitRow = readonly [string, string, string, string, string, string, string,
 
 type JobRow = readonly [id: number, unit: string, type: string, state: string];
 
-type PropertyName = `${'Unit' | 'Service'}.${string}`;
+type PropertyName = `${'Unit' | 'Service' | 'Timer'}.${string}`;
 
 /** Queries about one unit. They reject after `signal` has aborted. */
 export class Unit {

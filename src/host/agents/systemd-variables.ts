@@ -9,6 +9,7 @@ import { dirname } from 'node:path';
 import { findVariableFault, isVariableParameter, VARIABLE_PREFIX } from '../../core/model/unit-variables.ts';
 import { formatEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import { getVariableFile } from '../../system/systemd/variable-files.ts';
+import { findJobUnit, isTimerUnit } from './systemd-timer.ts';
 import { getDropInPath, removeDropIn, type Unit, type UnitState, writeDropIn } from './systemd-unit.ts';
 
 /** The last drop-in wins, and `systemctl edit` writes `override.conf`. */
@@ -70,9 +71,8 @@ export class UnitVariables {
   /** The unit with the program: for a timer, that of its job. */
   async #findService(state: UnitState): Promise<Unit> {
     const unit = this.#unit;
-    if (!unit.name.endsWith('.timer')) return unit;
-    const [job] = (await unit.readProperty(state, 'Unit.Triggers')) as readonly string[];
-    return unit.selectOther(job ?? unit.name.replace(/timer$/, 'service'));
+    if (!isTimerUnit(unit.name)) return unit;
+    return (await findJobUnit(unit, state)) ?? unit.selectOther(unit.name.replace(/timer$/, 'service'));
   }
 
   #getDropIn({ name }: Unit): string {

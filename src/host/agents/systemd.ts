@@ -23,6 +23,14 @@ import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connec
 import { findJournalSource, type JournalLine, readJournal, selectJournal } from './systemd-journal.ts';
 import { measureRunMs } from './systemd-runs.ts';
 import {
+  findJobUnit,
+  isPersistent,
+  isTimerUnit,
+  removeTimerDropIn,
+  stopJob,
+  writeTimerDropIn,
+} from './systemd-timer.ts';
+import {
   hasOverride,
   isRunning,
   isSettled,
@@ -143,7 +151,11 @@ export class Systemd {
     const connection = this.#connection;
     if (connection === undefined) return refuseTask('failed', 'the host does not run systemd');
     const unit = new Unit(connection, toUnitName(agent), signal);
-    return connection.use(() => this.#logReader.read(unit, signal, variables));
+    return connection.use(async () => {
+      // A timer prints nothing.
+      const job = isTimerUnit(unit.name) ? await findJobUnit(unit, await unit.readState()) : undefined;
+      return this.#logReader.read(job ?? unit, signal, variables);
+    });
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {
@@ -275,16 +287,21 @@ class UnitAction {
 
     signal.throwIfAborted();
     writeOverride(overrideFolder, name);
+    if (isTimerUnit(name)) writeTimerDropIn(overrideFolder, name);
     const startedAtMs = Date.now();
     // A reload takes longer than most jobs. It also finds a unit file that has appeared since the probe, for example on a
     // file system of the cluster: that can be the file of a required unit.
-    const isLoaded = (await this.#isUpToDate()) && !(await lacksVariables());
+    const isLoaded =
+      (await this.#isUpToDate()) && !(await lacksVariables()) && !(await isPersistent(this.#unit, before));
     let end = isLoaded ? await this.#runJob(method) : undefined;
     if (end === undefined || end.refusal !== undefined) {
       await this.#reload();
       // The program would run without its password, or with the defaults for a test.
       if (this.#isReloadDue && (await lacksVariables()))
         return toResult(EXIT.failed, `systemd has refused the reload for the variables of ${name}`);
+      // The timer would repeat a run of another node.
+      if (await isPersistent(this.#unit, before))
+        return toResult(EXIT.failed, `systemd has not loaded Persistent=false for ${name}`);
       end = await this.#runJob(method);
     }
     if (isRunning(end.state)) return this.#clearStartCount();
@@ -336,8 +353,11 @@ class UnitAction {
 
   async #stop(before: UnitState): Promise<SystemdResult> {
     const { name, overrideFolder, signal } = this.#options;
+    const beganAtMs = performance.now();
+    const job = await findJobUnit(this.#unit, before);
     const needsReload = await this.#unit.usesOverride(before);
     signal.throwIfAborted();
+    if (isTimerUnit(name)) removeTimerDropIn(overrideFolder, name);
     removeOverride(overrideFolder, name);
     // At a shutdown, the override makes the unit's stop wait for that of pacemaker.service, which waits for this action.
     // So the reload is due as soon as the job does not end.
@@ -346,6 +366,11 @@ class UnitAction {
     if (!isSettled(state) || isRunning(state)) {
       const reason = `${name} is ${state.activeState} after its stop job, which has the result '${result}'`;
       return toResult(EXIT.failed, refusal?.message ?? reason);
+    }
+    if (job !== undefined) {
+      this.#delay = `processes of ${job.name} still run`;
+      const timeoutMs = Number(this.#options.parameters.CRM_meta_timeout);
+      await stopJob(this.#systemd, job, { overrideFolder, beganAtMs, timeoutMs, signal });
     }
     while (await this.#unit.hasSurvivingProcesses(state)) {
       this.#delay = this.#describeSurvivors();

@@ -6,6 +6,7 @@ import type { ServiceDowntime } from '../../core/events/downtime.ts';
 import { formatPrecision } from '../../core/events/sentences.ts';
 import type { NodeSummary } from '../../core/health/overview.ts';
 import { describeRecovery } from '../../core/health/recovery-text.ts';
+import { type JobSummary, RESULT_WORDS } from '../../planning/jobs.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { CheckResult, ServiceCheck, ServiceFacts } from '../../planning/service-facts.ts';
 import type { Readiness } from '../../planning/service-readiness.ts';
@@ -14,6 +15,7 @@ import { usePlanner, useRequest } from '../data/queries.ts';
 import { Pending, State } from '../parts/controls.tsx';
 import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
 import { count, DayAndTime, formatClock, Time } from '../parts/text.tsx';
+import { RunButton } from './run-button.tsx';
 
 type Label = readonly [symbol: SymbolName, text: string];
 
@@ -22,7 +24,7 @@ export function Service({ resource }: { readonly resource: string }): ReactNode 
   if (service === undefined) return <Pending error={error} />;
   if (service === null) return null;
 
-  const { id, addresses, checks, isFenceDevice, hasDowntime } = service;
+  const { id, addresses, checks, jobs, isFenceDevice, hasDowntime } = service;
   return (
     <dl className="facts">
       {id !== resource && <Fact title="Service">{id}</Fact>}
@@ -38,6 +40,11 @@ export function Service({ resource }: { readonly resource: string }): ReactNode 
           ))}
         </Fact>
       )}
+      {jobs.map(job => (
+        <Fact key={job.resource} title={job.resource === id ? 'Job' : `Job ${job.resource}`}>
+          <Job {...job} />
+        </Fact>
+      ))}
       {!isFenceDevice && (
         <Fact title="Check">
           {checks.length === 0 && <span className="hint">No URL is checked.</span>}
@@ -132,6 +139,33 @@ function ServiceState({
       {state === 'down' && missing.length > 0 && (
         <p className="hint">{lacksPrimary ? 'It has no primary.' : `Missing: ${formatNames(missing)}`}</p>
       )}
+    </>
+  );
+}
+
+function Job({ resource, runningSince, lastRun, nextRun }: JobSummary): ReactNode {
+  return (
+    <>
+      {runningSince !== null && (
+        <Line symbol="busy">
+          Running
+          <Since time={Date.parse(runningSince)} />
+        </Line>
+      )}
+      {lastRun === null && runningSince === null && <p className="hint">No run yet.</p>}
+      {lastRun !== null && (
+        <Line symbol={lastRun.result === 'succeeded' ? 'running' : 'failed'}>
+          The last run, <DayAndTime value={Date.parse(lastRun.time)} />, {RESULT_WORDS[lastRun.result]}
+          {lastRun.result !== 'missed' && ` on ${lastRun.node}`}
+          {lastRun.reason !== null && `: ${lastRun.reason}`}
+        </Line>
+      )}
+      {nextRun !== null && (
+        <p>
+          Next run: <DayAndTime value={Date.parse(nextRun)} />
+        </p>
+      )}
+      {runningSince === null && <RunButton resource={resource} />}
     </>
   );
 }

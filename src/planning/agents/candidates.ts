@@ -12,9 +12,11 @@ import {
   type Job,
   type Mover,
 } from '../../core/messages/inspection.ts';
+import { parseBoolean } from '../../core/model/boolean.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
+import { isTimer } from '../../core/status/jobs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { listRivalDisks, readDisk } from '../risks/taken-disks.ts';
@@ -113,6 +115,7 @@ export function listInspections(
       servesAddress: isMysql && servesAddress(after, id, service),
       mayBeActive:
         !flags.managed || node.maintenance || addresses.has(readServiceAddress(after, service) ?? ''),
+      ...(isTimer(service) && parseBoolean(meta.get('needs-calendar')) && { needsCalendar: true }),
       newMountPoints: isMysql ? listMountPoints(after, added, node) : [],
       managedMountPoints:
         readDisk(after, service) === undefined

@@ -54,6 +54,19 @@ for (const [title, state] of [
     assert.deepEqual(listRefusals(cib, load(cib, CACHE)), []);
   });
 
+test('a new timer is refused beside the release before, and one of that release stays', () => {
+  const mixed = withNodeState(PREVIOUS);
+  const timed = load(mixed, 'primitive report systemd:report.timer');
+  assert.match(
+    listRefusals(mixed, timed).join(),
+    /^report: the release on a can run the job of report.timer twice/,
+  );
+  assert.deepEqual(
+    listRefusals(timed, load(timed, 'primitive report systemd:report.timer op monitor interval=9s')),
+    [],
+  );
+});
+
 test('a removal and another change are accepted beside the release before', () => {
   const mixed = withNodeState(PREVIOUS);
   const cached = load(mixed, CACHE);

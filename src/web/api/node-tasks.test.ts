@@ -17,6 +17,8 @@ group store address shop
 location store-home store inf: hamper
 primitive proxy systemd:proxy
 clone proxies proxy
+primitive report systemd:report.timer
+location report-home report inf: hamper
 primitive unused systemd:unused meta target-role=Stopped
 `);
 
@@ -28,6 +30,29 @@ test('an operator reloads the unit of a group on its node, and the history has t
   await settle();
   const texts = (await call('GET history?of=store')).body.map(({ text }) => text);
   assert.ok(texts.includes('role:token-as-operate requested crm resource reload store'), texts.join('\n'));
+});
+
+test('an operator starts a job, and the list and the metrics have its last run', async context => {
+  const { app, call, settle } = await startServer(context, cluster);
+  const run = { state: 'failed', startedAt: 5000, endedAt: 6000 };
+  const report = { resource: 'report', time: 6000, activeSince: 1000, next: 9000, run };
+  cluster.world
+    .findNode('hamper')
+    .supervisor.handle({ kind: 'executor-reply', reply: { kind: 'job', report } });
+  await settle();
+
+  assert.equal((await call('POST services/report/run', as(viewer))).status, 403);
+  assert.equal((await call('POST services/store/run', as(operator))).status, 409);
+  assert.deepEqual((await call('POST services/report/run', as(operator))).body, {
+    resource: 'report',
+    node: 'hamper',
+  });
+
+  const [job] = (await call('GET services')).body.services.find(({ id }) => id === 'report').jobs;
+  assert.deepEqual([job.lastRun.result, job.nextRun], ['failed', '1970-01-01T00:00:09Z']);
+  const metrics = await (await app.request('/metrics')).text();
+  assert.match(metrics, /^pacemaker_job_last_result{resource="report",result="failed"} 1$/m);
+  assert.match(metrics, /^pacemaker_job_next_run_timestamp_seconds{resource="report"} 9$/m);
 });
 
 test('each instance of a clone is reloaded', async context => {

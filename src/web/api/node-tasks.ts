@@ -1,4 +1,4 @@
-/** The reload of a unit and the check of a node. They need root there, so the executor of that node performs them. */
+/** The reload of a unit, the run of a job and the check of a node. They need root there, so the executor of that node performs them. */
 
 import { z } from 'zod';
 import { isExpectedFailure } from '../../core/base/failure.ts';
@@ -9,6 +9,7 @@ import { listPrimitiveIds } from '../../core/health/ties.ts';
 import type { ClientReply } from '../../core/messages/client.ts';
 import { findNodeByName, nodeName, resourceId } from '../../core/model/names.ts';
 import { listActiveUnits } from '../../planning/active-units.ts';
+import { findJobToRun } from '../../planning/jobs.ts';
 import {
   type Caller,
   findClientAddress,
@@ -32,6 +33,14 @@ export const NODE_TASK_ROUTES = [
   }),
   defineRoute({
     method: 'post',
+    path: '/services/:id/run',
+    summary: 'Start a job now, on the node that has its timer; GET /services then has the run and its result',
+    parameters: COMMIT_OPTIONS.pick({ reason: true }).extend({ id: NAME }),
+    reply: z.strictObject({ resource: z.string(), node: z.string() }),
+    handle: (caller, { id, reason }) => startRun(caller, id, reason),
+  }),
+  defineRoute({
+    method: 'post',
     path: '/nodes/:name/check',
     summary: 'Repeat the hourly check of a host now, and wait for its result',
     parameters: z.strictObject({ name: NAME }),
@@ -45,16 +54,37 @@ export const NODE_TASK_ROUTES = [
   }),
 ];
 
+function recordRequest(
+  { history, user, context }: Caller,
+  command: string,
+  { id, reason }: { readonly id: string; readonly reason: string | undefined },
+) {
+  const details = `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(context)}`;
+  return history.addRequest(user, { text: `${command} ${id}`, details, subjects: [id] });
+}
+
+async function startRun(caller: Caller, id: string, reason: string | undefined) {
+  requireAnyWriteAccess(caller);
+  const { status } = readState(caller);
+  if (!status.resourceById.has(id)) reportMissing(`service ${id}`);
+  const job = findJobToRun(status, id);
+  if (isExpectedFailure(job)) throw new ApiError(409, 'refused', job.message);
+
+  await recordRequest(caller, 'crm service run', { id, reason });
+  const place = { resource: resourceId(job.timer.id), node: nodeName(job.state.node) };
+  expectSuccess(await caller.cluster.request({ kind: 'run-job', ...place }, caller.user));
+  return place;
+}
+
 async function reloadUnits(caller: Caller, id: string, reason: string | undefined) {
-  const { cluster, history, user, context } = caller;
+  const { cluster, user } = caller;
   requireAnyWriteAccess(caller);
   const { status } = readState(caller);
   if (listPrimitiveIds(status, id).length === 0) reportMissing(`resource ${id}`);
   const units = listActiveUnits(status, id);
   if (isExpectedFailure(units)) throw new ApiError(409, 'refused', units.message);
 
-  const details = `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(context)}`;
-  await history.addRequest(user, { text: `crm resource reload ${id}`, details, subjects: [id] });
+  await recordRequest(caller, 'crm resource reload', { id, reason });
 
   const reloaded: UnitPlace[] = [];
   for (const { resource, node } of units) {

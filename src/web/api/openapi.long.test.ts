@@ -118,7 +118,9 @@ test('each reply to a random request has a described status, type and schema', a
   const succeeded = new Set<string>();
   for (let count = 1; count <= REQUESTS; count += 1) {
     if (count % REQUESTS_PER_CLUSTER === 0) server = await start();
-    const [template, operation] = random.pick(operations);
+    // With an even choice, each new route would change which operations succeed by chance.
+    const open = operations.filter(([name]) => !succeeded.has(name));
+    const [template, operation] = random.pick(random.chance(0.5) ? open : operations);
     const { status, headers, body, request } = await sendRequest(server, random, template, operation);
     assert.ok(status in operation.responses, `${status}: ${request}`);
     const { content }: Content = components.responses[status] ?? operation.responses[status];
@@ -127,8 +129,8 @@ test('each reply to a random request has a described status, type and schema', a
     if (status === 200) succeeded.add(template);
   }
   context.diagnostic(`${succeeded.size} of ${operations.length} operations succeeded at least once`);
-  // No drawn id is that of a procedure or of a change.
-  const reachable = operations.filter(([template]) => !/ (?:procedures|changes)\//.test(template));
+  // No drawn id is that of a procedure, of a change or of a job.
+  const reachable = operations.filter(([template]) => !/ (?:procedures|changes)\/|\/run$/.test(template));
   assert.ok(succeeded.size > 0.75 * reachable.length);
 });
 

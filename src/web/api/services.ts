@@ -2,10 +2,26 @@
 
 import { z } from 'zod';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
+import { RUN_RESULTS } from '../../core/model/jobs.ts';
 import { readPlanningCib } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { defineRoute } from './route.ts';
 import { COMMIT, COMMIT_OPTIONS, NAME, NAMES } from './schemas.ts';
+
+const JOB = z.strictObject({
+  resource: z.string(),
+  runningSince: z.string().nullable(),
+  lastRun: z
+    .strictObject({
+      result: z.enum(RUN_RESULTS),
+      time: z.string().describe('Its begin, or the due time of a missed run'),
+      node: z.string(),
+      reason: z.string().nullable(),
+    })
+    .nullable()
+    .describe('The last run that is over'),
+  nextRun: z.string().nullable(),
+});
 
 const SERVICE = z.strictObject({
   id: z.string(),
@@ -18,6 +34,7 @@ const SERVICE = z.strictObject({
     .array(z.strictObject({ node: z.string(), role: z.string() }))
     .readonly()
     .describe('The nodes that could take it over'),
+  jobs: z.array(JOB).readonly().describe('One for each of its timers that has been active'),
   parts: NAMES.describe('The ids of its top-level resources, and of the constraints among them'),
 });
 

@@ -13,6 +13,8 @@ export interface TargetCluster {
   readonly listMountPoints: (resource: string) => readonly string[] | undefined;
   /** Whether a resource is in no clone or bundle, and follows no primary. */
   readonly canMoveAlone: (resource: string) => boolean;
+  /** The promotable clone or bundle that a resource is, or is a part of. */
+  readonly findPromotable: (resource: string) => string | undefined;
   readonly findGatePlace: (service: string) => GatePlace | Failure;
 }
 

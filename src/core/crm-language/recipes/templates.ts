@@ -8,6 +8,7 @@ import { DATABASE } from './database.ts';
 import { optional, type Recipe, required, type TargetCluster, type Template } from './definition.ts';
 import { GATE } from './gate.ts';
 import { GATEWAY } from './gateway.ts';
+import { JOB } from './job.ts';
 import { NFS_SERVER } from './nfsserver.ts';
 import * as types from './parameter-types.ts';
 import {
@@ -27,6 +28,7 @@ import { checkVariables, isVariableKey, splitVariables } from './variables.ts';
 export const TEMPLATES: Readonly<Record<string, Recipe>> = {
   application: APPLICATION,
   stateless: STATELESS,
+  job: JOB,
   'virtual-ip': {
     title: 'An address alone',
     page: 'concepts/resources.md#a-primitive-one-service-on-one-node',

@@ -16,6 +16,7 @@ import * as election from '../../cluster/election.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
+import type { JobStates } from '../../model/jobs.ts';
 import type { NodeName } from '../../model/names.ts';
 import type {
   Announcement,
@@ -35,8 +36,8 @@ import { formatState, handleClientRequest, handlePingReply } from './client-requ
 import { continueCrashLoop, loadCrashLoop } from './crash-loop.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { handleReturnedOrders } from './dc/dispatch.ts';
-import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
-import { handleDeviceAnswer } from './dc/fencing-retries.ts';
+import { dropSettledFencings } from './dc/fencing.ts';
+import { setJobStates, writeJobStates } from './dc/job-states.ts';
 import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest, resumeJoinLimits } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
 import { handleRemoteStateChanges } from './dc/remote-states.ts';
@@ -55,6 +56,7 @@ import {
   stepElection,
 } from './dc-election.ts';
 import { handleExecutorReply } from './executor-replies.ts';
+import { handleFencerEvent } from './fencer-events.ts';
 import { continueJoin, handleJoinAnswer } from './join.ts';
 import { handleMembership } from './membership.ts';
 import { endBurstIfDue } from './node/burst.ts';
@@ -92,7 +94,7 @@ import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
 import { routeHistoryRequest, routeOrder } from './remote/routing.ts';
 import { type ControllerState, INITIAL_STATE } from './state.ts';
-import { type Effect, log, send, sendAlerts, stopController, type Turn, updateDcState } from './turn.ts';
+import { type Effect, log, send, stopController, type Turn, updateDcState } from './turn.ts';
 
 export type State = ControllerState;
 
@@ -118,6 +120,7 @@ export type Event =
   | CibWriteResult
   | Announcement
   | ClockStepped
+  | { readonly kind: 'job-states'; readonly states: JobStates }
   | Tick;
 
 export type { Effect };
@@ -188,8 +191,6 @@ export function deadline(state: State): Instant | undefined {
 /**
  * - `ring-change`: the DC starts no action during the change, because its quorum may be outdated.
  * - `cib-storage`: an alert and node attributes show that the disk cannot store the CIB.
- * - `fencing-ended`: every node gets this for each fencing. `fence-outcome` answers a request of this DC, and ends its action.
- * - `device-answers`: a silent fence device is back, so a failed fencing need not wait for the end of its pause.
  */
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
@@ -236,20 +237,18 @@ function handleEvent(turn: Turn, event: Event): void {
       handleStorageChange(turn, event.problem);
       return;
     case 'fencing-ended':
-      sendAlerts(turn, { kind: 'fencing', fencing: event });
-      handleFencingEvent(turn, event);
-      return;
     case 'fence-outcome':
-      handleFencingOutcome(turn, event);
-      return;
     case 'device-answers':
-      handleDeviceAnswer(turn, event.target);
+      handleFencerEvent(turn, event);
       return;
     case 'transition-computed':
       startTransition(turn, event.effect, event.result);
       return;
     case 'clock-stepped':
       handleClockStep(turn, event);
+      return;
+    case 'job-states':
+      setJobStates(turn, event.states);
       return;
     case 'shut-down':
       startShutdown(turn);
@@ -290,6 +289,7 @@ function continueWork(turn: Turn): void {
   // The DC records the target of each kept fencing as off. So a fencing is dropped first if the CIB has it, or its target is back.
   dropSettledFencings(turn);
   continueDcWork(turn);
+  writeJobStates(turn);
 }
 
 /** Runs for this node, and for each remote node that it serves. */

@@ -49,6 +49,7 @@ export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'certificates':
     case 'channel':
     case 'near-miss':
+    case 'job':
     case 'task-ended':
       // `remote/connections.ts` has handled the first two. The supervisor does not pass the others to the controller.
       return;

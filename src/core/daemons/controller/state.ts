@@ -25,6 +25,14 @@ import type { EffectId } from '../contract.ts';
 import type { DcState } from './dc/dc-state.ts';
 import { DEFAULT_OPTIONS, type Options } from './options.ts';
 
+/** See `dc/job-states.ts`. */
+interface JobStatesCopy {
+  readonly wanted: XmlElement;
+  /** The element of the CIB that was last found equal to `wanted`. */
+  readonly written: XmlElement | undefined;
+  readonly retryAt: Instant | undefined;
+}
+
 export interface ControllerState {
   readonly startedAt: Instant | undefined;
   readonly lastStepAt: Instant | undefined;
@@ -59,6 +67,7 @@ export interface ControllerState {
   /** Why the disk of this node cannot store the CIB. */
   readonly storageProblem: string | undefined;
   readonly crashLoop: CrashLoop | undefined;
+  readonly jobStates: JobStatesCopy | undefined;
   readonly election: election.State;
   /** While no DC is known: when this node starts an election. */
   readonly dcDeadline: Instant | undefined;
@@ -395,6 +404,7 @@ export const INITIAL_STATE: ControllerState = {
   cib: undefined,
   storageProblem: undefined,
   crashLoop: undefined,
+  jobStates: undefined,
   dcDeadline: undefined,
   dc: undefined,
   join: undefined,

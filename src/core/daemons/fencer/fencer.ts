@@ -278,6 +278,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'near-miss':
+    case 'job':
     case 'task-ended':
     case 'check':
     case 'pong':

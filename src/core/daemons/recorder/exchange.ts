@@ -202,6 +202,7 @@ function logEvents(
 function selectLevel(event: ClusterEvent): LogLevel {
   if (event.kind === 'fencing' && isProblem(event)) return 'err';
   if (event.kind === 'configuration' && event.isByCluster) return 'info';
+  if (event.kind === 'job' && !isProblem(event)) return 'info';
   if (event.kind === 'settled' || event.kind === 'clock') return 'info';
   return isProblem(event) ? 'warning' : 'notice';
 }

@@ -2,7 +2,7 @@
  * The recorder keeps the record of events, writes them to the log, and sends the alerts for incidents. After each step of the other daemons it gets their
  * event and their effects. Invariants:
  *
- * 1. It only observes: no other daemon gets an event from it, or waits for it.
+ * 1. It only observes: no other daemon waits for it, and only the states of jobs reach one, for the status.
  * 2. Each event is in the record once, and peers that have been together for some seconds have the same record.
  * 3. An event has no secret of the configuration.
  * 4. Results share messages and writes to the disk, and probes that find a resource stopped cost none.
@@ -31,6 +31,14 @@ import { observeConfiguration } from './configuration.ts';
 import { followDecisions, noteInput, noteTransition, reportConfirmedDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
 import { sendDueAlerts, watchIncidents } from './incident-alerts.ts';
+import {
+  awaitEventsOfPeers,
+  findJobDeadline,
+  queueJobReport,
+  recordJobReports,
+  recordRemovedJobs,
+  updateJobStates,
+} from './jobs.ts';
 import {
   markAsPresent,
   noteFencingRequest,
@@ -94,11 +102,13 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
 
   // The passing of time can add events, too.
   reportSlowActions(turn);
+  recordJobReports(turn);
   sendDueAlerts(turn);
 
   // This logs and queues the collected events, so an event that a later function added would be lost.
   exchangeEvents(turn);
 
+  updateJobStates(turn, state);
   watchIncidents(turn, state);
   watchWeaknesses(turn, state);
   return [turn.state, turn.effects];
@@ -108,6 +118,7 @@ export const deadline = (state: State): Instant | undefined =>
   earliest(
     findExchangeDeadline(state),
     findSlowDeadline(state),
+    findJobDeadline(state),
     state.incidents?.checkAt,
     findAssessmentDeadline(state),
   );
@@ -120,6 +131,7 @@ export const dropPendingWork = (state: State): State => ({
   outbox: undefined,
   backlog: undefined,
   unreported: undefined,
+  jobReports: [],
   running: [],
   incidents: undefined,
   weaknesses: undefined,
@@ -136,7 +148,10 @@ function handleInput(turn: Turn, event: Event): void {
     case 'membership':
       observeMembership(turn, input);
       // A new peer may have events that this node lacks, and sends them in answer to the summary (invariant 2).
-      if (input.peers.some(name => !arrivals.has(name))) sendSummary(turn);
+      if (input.peers.some(name => !arrivals.has(name))) {
+        sendSummary(turn);
+        awaitEventsOfPeers(turn, input.peers.length);
+      }
       return;
     case 'message':
       observeMessage(turn, input);
@@ -147,6 +162,7 @@ function handleInput(turn: Turn, event: Event): void {
     case 'executor-reply':
       if (input.reply.kind === 'result') noteActionEnd(turn, input.reply.result);
       if (input.reply.kind === 'near-miss') reportNearMiss(turn, input.reply);
+      if (input.reply.kind === 'job') queueJobReport(turn, input.reply.report);
       return;
     case 'executor-disconnected':
       // The ends of these actions may never arrive, and they must not count as slow.
@@ -218,6 +234,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       updateState(turn, { computation: { version: formatVersion(effect.cib) }, isSettled: false });
       // A node that has returned before a DC wrote its loss has an unchanged `node_state`, and would count as gone for ever.
       reportReturns(turn);
+      recordRemovedJobs(turn);
       return;
     case 'publish':
       // The DC has started the transition that was computed last.

@@ -79,6 +79,7 @@ function describeRequest(body: ClientRequest, localNode: string): Request | unde
     const change = operation === 'delete' ? `the deletion of ${name}` : `${name}=${value}`;
     return { text: `${change} for ${node}`, subjects: [node] };
   }
+  if (body.kind === 'run-job') return { text: `a run of ${body.resource}`, subjects: [body.resource] };
   if (body.kind !== 'controller' && body.kind !== 'fencer') return undefined;
   switch (body.operation) {
     case 'refresh': {

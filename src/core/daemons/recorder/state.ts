@@ -3,9 +3,11 @@
 import type { Instant } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
+import type { JobReport } from '../../events/job-report.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
 import type { Remedy } from '../../events/weaknesses.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
+import type { JobStates } from '../../model/jobs.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ComputedTransition } from '../contract.ts';
 import type { CommonEffect, DaemonEnv, EffectOf, EventOf } from '../daemon-messages.ts';
@@ -81,6 +83,13 @@ export interface WeaknessWatch {
   readonly absentSince: ReadonlyMap<string, Instant>;
 }
 
+/** The states of all jobs, the events of the record from which they follow, and when those have changed. */
+export interface KnownJobs {
+  readonly states: JobStates;
+  readonly events: readonly ClusterEvent[];
+  readonly changedAt: Instant;
+}
+
 export interface State {
   readonly record: EventRecord;
   /** The events that this node has observed, and that are not in the record yet. */
@@ -119,6 +128,11 @@ export interface State {
   readonly incidents: IncidentWatch | undefined;
   /** This watch exists only on the DC. */
   readonly weaknesses: WeaknessWatch | undefined;
+  /** Absent until the record has an event of a job. */
+  readonly jobs: KnownJobs | undefined;
+  /** The executor's reports that wait for the events of new peers, and until when. */
+  readonly jobReports: readonly JobReport[];
+  readonly jobReportsWaitUntil: Instant | undefined;
   /** The last scheduler run of this node has found nothing to do. */
   readonly isSettled: boolean;
 }
@@ -147,6 +161,9 @@ export const INITIAL_STATE: State = {
   outputs: [],
   incidents: undefined,
   weaknesses: undefined,
+  jobs: undefined,
+  jobReports: [],
+  jobReportsWaitUntil: undefined,
   isSettled: false,
 };
 

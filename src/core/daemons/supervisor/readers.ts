@@ -30,6 +30,7 @@ function isForReaders(request: ClientRequest): boolean {
       return true;
     case 'log':
     case 'reload':
+    case 'run-job':
     case 'check':
     case 'inspect':
     case 'list-ports':

@@ -166,9 +166,10 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'connection':
     case 'certificates':
       return [{ to: 'controller', event }];
-    // `channels.ts` handles the first of these replies, and the recorder the second.
+    // `channels.ts` handles the first of these replies, and the recorder the others.
     case 'channel':
     case 'near-miss':
+    case 'job':
       return [];
     case 'metadata':
       return [{ to: reply.asker, event }];
@@ -195,6 +196,7 @@ function routeRequest(
       return [{ to: 'fencer', event: { kind, client, request, identity, body } }];
     case 'log':
     case 'reload':
+    case 'run-job':
     case 'check':
     case 'inspect':
     case 'list-ports':

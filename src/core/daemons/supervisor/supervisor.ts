@@ -10,6 +10,7 @@
  * 7. The recorder observes each step at its end. Its effects come first, so that a decision is sent before its orders.
  * 8. A request that `readers.ts` refuses reaches no daemon.
  * 9. A shutdown waits for a host that the fencer has to switch on: see `delayed-stop.ts`.
+ * 10. After the recorder has changed the states of the jobs, a step follows at once, in which the controller gets them.
  */
 
 import { assert, unreachable } from '../../base/assert.ts';
@@ -49,6 +50,8 @@ export interface State {
   readonly delayedStop?: DelayedStop | undefined;
   /** `HostProperties.clockOffset` at the last step. */
   readonly clockOffset: number;
+  /** Those of the recorder that the controller has got. */
+  readonly deliveredJobs: recorder.State['jobs'];
 }
 
 export const initial: State = {
@@ -61,6 +64,7 @@ export const initial: State = {
   clients: new Map(),
   channels: NO_CHANNELS,
   clockOffset: 0,
+  deliveredJobs: undefined,
 };
 
 /** More deliveries in one step mean that two daemons answer each other endlessly. */
@@ -87,6 +91,13 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
   // The condition only saves a copy of the state.
   let currentState = clockStep === 0 ? withClients : { ...withClients, clockOffset };
   const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, withClients)];
+
+  // Rule 10.
+  const { jobs } = state.recorder;
+  if (jobs !== undefined && jobs !== state.deliveredJobs) {
+    currentState = { ...currentState, deliveredJobs: jobs };
+    queue.push({ to: 'controller', event: { kind: 'job-states', states: jobs.states } });
+  }
 
   // Rules 2 and 3. The queue grows while it is read.
   const worldEffects: Effect[] = [...replies];
@@ -154,6 +165,7 @@ export const deadline = (state: State): Instant | undefined =>
     recorder.deadline(state.recorder),
     taskRelay.deadline(state.tasks),
     state.delayedStop?.until,
+    state.recorder.jobs === state.deliveredJobs ? undefined : state.recorder.jobs?.changedAt,
   );
 
 /** Keeps the identity and the subscriptions of each client. The supervisor answers `subscribe` itself, because it sends the notifications. */

@@ -187,6 +187,13 @@ export const PRIMITIVE_OPTIONS = [
     help: 'Without it, a unit that can move is refused if its StateDirectory= is on no disk that the cluster mounts for it. Set it if all nodes see the same files, as on a filer, or if the files of a node may stay behind.',
   },
   {
+    name: 'needs-calendar',
+    type: 'boolean',
+    default: 'false',
+    summary: 'Declares that a timer must have the same due times on all nodes',
+    help: 'A new timer with this option is refused unless OnCalendar= alone sets its due times. With OnBootSec=, for example, its job would run again after each move.',
+  },
+  {
     name: 'container-attribute-target',
     type: 'choice',
     values: ['container', 'host'],
