@@ -2,7 +2,7 @@
  * `pacemaker-demo` starts a cluster of several nodes on this host, without root. With a command, it changes the power
  * or the network of a running demo.
  */
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -212,7 +212,8 @@ async function startCluster(cluster: DemoCluster, { layout, endpoint, timeoutMs 
 async function configure(layout: Layout, endpoint: Endpoint, timeoutMs: number): Promise<void> {
   const agentSeconds = Math.max(20, Math.round(timeoutMs / 3000));
   const file = join(layout.folder, 'cluster.crm');
-  writeFileSync(file, formatConfiguration({ endpoint, nodes: layout.nodes.length, agentSeconds }));
+  const hasPing = spawnSync('sh', ['-c', 'command -v ping']).status === 0;
+  writeFileSync(file, formatConfiguration({ endpoint, nodes: layout.nodes.length, agentSeconds, hasPing }));
   await runCrm(layout, ['configure', 'load', 'update', file]);
 }
 

@@ -131,6 +131,30 @@ test('ping sets its attribute to the number of reachable hosts', context => {
   takeCalls();
 });
 
+test('without its program, ping fails as not installed, and reports no lost gateway', context => {
+  const folder = createTestFolder(context);
+  const env = {
+    PATH: commands,
+    HA_RSCTMP: folder,
+    OCF_RESKEY_pidfile: join(folder, 'state'),
+    OCF_RESKEY_host_list: '127.0.0.1',
+    OCF_RESKEY_CRM_meta_interval: '10000',
+  };
+  const assertMissing = (action: string): void => {
+    const { status, stderr } = spawnSync(join(AGENTS, 'ocf/pacemaker/ping'), [action], {
+      env,
+      encoding: 'utf8',
+    });
+    assert.equal(status, OCF.notInstalled, action);
+    assert.equal(stderr, 'ocf-exit-reason:the program ping is not installed\n');
+  };
+
+  assertMissing('validate-all');
+  assertMissing('start');
+  writeFileSync(env.OCF_RESKEY_pidfile, '');
+  assertMissing('monitor');
+});
+
 test('HealthCPU and SysInfo set their node attributes', () => {
   const recurring = { CRM_meta_interval: '10000' };
   expectResults('ocf/pacemaker/HealthCPU', 'start ok, monitor ok, stop ok', recurring);
