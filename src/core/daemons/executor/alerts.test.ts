@@ -127,3 +127,24 @@ test('the log says once that alerts are dropped, and later how many', () => {
     ['err dropping alerts: 10000 are waiting for slow agents', 'err dropped 3 alerts'],
   );
 });
+
+test('the second alert of an incident waits for the first one to that recipient, and for no other', () => {
+  const bench = new ExecutorBench();
+  const send = (path: string, key: string, incident: string): void => {
+    const environment = { CRM_alert_incident: incident };
+    bench.request({ kind: 'alert', alert: { ...createAlert('ann'), path, key, environment } });
+  };
+
+  send('/open', 'ann', 'first');
+  send('/resolved', 'ann', 'first');
+  send('/other-recipient', 'bob', 'first');
+  send('/other-incident', 'ann', 'second');
+  assert.deepEqual(bench.takeLog(), [
+    'spawn 1 /open 1',
+    'spawn 2 /other-recipient 2',
+    'spawn 3 /other-incident 3',
+  ]);
+
+  bench.exit(1, 0);
+  assert.deepEqual(bench.takeLog(), ['alert-ended', 'spawn 4 /resolved 4']);
+});

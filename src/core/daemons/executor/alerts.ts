@@ -1,6 +1,7 @@
 /**
  * Runs alert agents. They never delay an action of a resource. Their results are logged, and sent to `pacemakerd`.
- * Agents start in the order of the events and run in parallel, up to a limit.
+ * Agents start in the order of the events and run in parallel, up to a limit. Only the alerts of one incident to one recipient wait for
+ * each other: otherwise an agent that repeats its `open` could deliver that after the `resolved`, and the incident would stay open there.
  */
 
 import { addDuration } from '../../base/time.ts';
@@ -32,19 +33,34 @@ export function submitAlert(turn: Turn, alert: AlertCall): void {
 export function startAlerts(turn: Turn): void {
   const { waitingAlerts, droppedAlerts } = turn.state;
   if (waitingAlerts.length === 0) return;
-  const room = MAX_RUNNING - countRunningAlerts(turn);
-  if (room <= 0) return;
+  const running = listRunningAlerts(turn);
+  if (running.length >= MAX_RUNNING) return;
 
-  for (const alert of waitingAlerts.slice(0, room)) startAlert(turn, alert);
-  turn.state = { ...turn.state, waitingAlerts: waitingAlerts.slice(room), droppedAlerts: 0 };
+  const remaining: AlertCall[] = [];
+  for (const alert of waitingAlerts) {
+    if (running.length >= MAX_RUNNING || running.some(other => isOfSameIncident(alert, other))) {
+      remaining.push(alert);
+    } else {
+      running.push(alert);
+      startAlert(turn, alert);
+    }
+  }
+  if (remaining.length === waitingAlerts.length) return;
+
+  turn.state = { ...turn.state, waitingAlerts: remaining, droppedAlerts: 0 };
   if (droppedAlerts > 0) logError(turn, `dropped ${droppedAlerts} alerts`);
 }
 
-const countRunningAlerts = ({ state }: Turn): number =>
-  [...state.runs.values()].filter(({ kind }) => kind === 'alert').length;
+const listRunningAlerts = ({ state }: Turn): AlertCall[] =>
+  [...state.runs.values()].flatMap(run => (run.kind === 'alert' ? run.alert : []));
+
+const isOfSameIncident = ({ key, environment }: AlertCall, other: AlertCall): boolean =>
+  environment.CRM_alert_incident !== undefined &&
+  environment.CRM_alert_incident === other.environment.CRM_alert_incident &&
+  key === other.key;
 
 export const hasAlerts = (turn: Turn): boolean =>
-  turn.state.waitingAlerts.length > 0 || countRunningAlerts(turn) > 0;
+  turn.state.waitingAlerts.length > 0 || listRunningAlerts(turn).length > 0;
 
 function startAlert(turn: Turn, alert: AlertCall): void {
   const { nextEffect: effect, lastAlert } = turn.state;

@@ -48,7 +48,7 @@ import { awaitAdvice } from './weaknesses.ts';
 const CHECK_INTERVAL_MS = 2000;
 /** A fencing that keeps failing, for example, does not delay the alert for longer. */
 const MAX_DELAY_MS = 30_000;
-/** Agents run in parallel: the second alert must not overtake the first. */
+/** An agent can end before its mail is delivered: the second alert must not overtake the first. */
 const MIN_GAP_MS = 5000;
 
 /** Ends each step: plans a check of the incidents if they can have changed. `before` is the state at the begin of the step. */
