@@ -6,6 +6,8 @@ import { readServiceProperties, type Unit, type UnitState } from './systemd-unit
 export const START_SETTINGS = ['ExecStartPre', 'ExecStart', 'ExecStartPost'] as const;
 export const STOP_SETTINGS = ['ExecStop', 'ExecStopPost'] as const;
 
+export const UNMOUNT_PROGRAM = /\b(?:umount|fusermount3?)\b/;
+
 /** As the code of a process's end. With another code above 0, the status is a signal. */
 export const CLD_EXITED = 1;
 /** For systemd, a main process that one of these has ended has not failed. */
@@ -64,6 +66,18 @@ export async function describeStopFailure(unit: Unit, state: UnitState): Promise
   const mayBeCause = COMMAND_RESULTS.includes(result) && commands.some(({ lacksResult }) => lacksResult);
   if (!mayBeCause || (await hasOtherCause(unit, state))) return undefined;
   return `${unit.name} has failed (${result}) during or after its stop command`;
+}
+
+/** Whether a stop command that has no result was to remove a mount. */
+export const isSkippedUnmount = ({ lacksResult, line }: CommandRun): boolean =>
+  lacksResult && UNMOUNT_PROGRAM.test(line);
+
+/** Whether a stopped unit is `failed`, and the verification of its stop does not need that state to find a mount that it has left. */
+export async function isFailureSpent(unit: Unit, state: UnitState): Promise<boolean> {
+  if (state.activeState !== 'failed') return false;
+  if ((await unit.readFailure(state)) === undefined) return true;
+  if ((await describeStopFailure(unit, state)) !== undefined) return false;
+  return !(await readCommands(unit, state, STOP_SETTINGS)).some(isSkippedUnmount);
 }
 
 /** Whether the start or the main process explains why the unit has failed. */

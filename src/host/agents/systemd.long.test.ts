@@ -313,6 +313,26 @@ test('a start clears the count of the start limit, and a refusal by that limit i
   }
 });
 
+for (const [title, command, isCleared] of [
+  ['clears the state of a failed unit', ['/bin/true', 7, 0], true],
+  ['keeps it after a failed stop command', ['/bin/false', 7, 1], false],
+  ['keeps it if an unmount has not run', ['/bin/umount', 0, 0], false],
+] as const)
+  test(`a stop ${title}`, { skip }, async context => {
+    const calls: string[] = [];
+    const { unit, status } = await startFake(context, ({ member }) => !calls.push(member));
+    const [program, pid, exitStatus] = command;
+    const run = [program, [program], false, 0n, 0n, 0n, 0n, pid, 1, exitStatus];
+    const properties = {
+      Result: new Variant('s', 'resources'),
+      ExecStop: new Variant('a(sasbttttuii)', [run]),
+    };
+    Object.assign(unit, { state: 'failed', properties });
+
+    assert.equal(await status('stop'), 0);
+    assert.equal(calls.includes('ResetFailedUnit'), isCleared);
+  });
+
 test('a unit that has ended within 2 s of its start is short-lived, until its stop', {
   skip,
 }, async context => {

@@ -18,7 +18,7 @@ import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
 import { toUnitName } from '../../system/systemd/unit-name.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeCause, findFailedRequirement } from './systemd-cause.ts';
-import { describeStopFailure } from './systemd-commands.ts';
+import { describeStopFailure, isFailureSpent } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { findJournalSource, type JournalLine, readJournal, selectJournal } from './systemd-journal.ts';
 import { measureRunMs } from './systemd-runs.ts';
@@ -304,14 +304,17 @@ class UnitAction {
         return toResult(EXIT.failed, `systemd has not loaded Persistent=false for ${name}`);
       end = await this.#runJob(method);
     }
-    if (isRunning(end.state)) return this.#clearStartCount();
+    if (isRunning(end.state)) return this.#resetUnit();
     if (end.refusal?.code !== 'NoSuchUnit') return this.#reportFailedStart(end, startedAtMs);
     // The missing unit can also be one that this unit requires.
     return toResult(EXIT.notInstalled, end.refusal.message);
   }
 
-  /** The cluster limits its recoveries by `migration-threshold`. They must not use up the unit's `StartLimitBurst=`. */
-  async #clearStartCount(): Promise<SystemdResult> {
+  /**
+   * Clears the state `failed`, and the count of starts. The cluster limits its recoveries by `migration-threshold`, so they must
+   * not use up the unit's `StartLimitBurst=`.
+   */
+  async #resetUnit(): Promise<SystemdResult> {
     const { name, signal } = this.#options;
     const call = { member: 'ResetFailedUnit', signature: 's', body: [name] };
     await this.#systemd.call(call, signal).catch((error: unknown) => {
@@ -376,6 +379,9 @@ class UnitAction {
       this.#delay = this.#describeSurvivors();
       await wait(POLL_MS);
     }
+    // The cluster has recorded the failure. Nothing else would clear it after a move, or after the removal of the service.
+    if (await isFailureSpent(this.#unit, state).catch(() => false)) return this.#resetUnit();
+
     // The unit is stopped, with or without this explanation.
     const failure = await describeStopFailure(this.#unit, state).catch(() => undefined);
     // Files that stay are replaced by the next start.

@@ -9,9 +9,11 @@
 import {
   type CommandRun,
   describeStopFailure,
+  isSkippedUnmount,
   readCommands,
   START_SETTINGS,
   STOP_SETTINGS,
+  UNMOUNT_PROGRAM,
 } from '../agents/systemd-commands.ts';
 import type { Unit, UnitState } from '../agents/systemd-unit.ts';
 import { type HostObject, readMounts } from './host-objects.ts';
@@ -19,7 +21,6 @@ import { hasUnitCrashed } from './process-end.ts';
 
 /** systemd can notice a mount a second late, and a simple service is active before its command has done anything. */
 const START_MARGIN_MICROSECONDS = 3_000_000;
-const UNMOUNT_PROGRAM = /\b(?:umount|fusermount3?)\b/;
 const WORD_BORDER = /[\s'"=;&|()]+/;
 
 /** Returns their keys. */
@@ -49,7 +50,7 @@ async function selectCommands(unit: Unit, state: UnitState): Promise<readonly Co
   // After a crash, systemd does not run `ExecStop=`.
   const settings = (await hasUnitCrashed(unit)) ? (['ExecStopPost'] as const) : STOP_SETTINGS;
   const commands = await readCommands(unit, state, settings);
-  return commands.filter(({ lacksResult, line }) => lacksResult && UNMOUNT_PROGRAM.test(line));
+  return commands.filter(isSkippedUnmount);
 }
 
 /** `variables`: `NAME=VALUE`. */
