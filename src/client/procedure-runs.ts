@@ -1,12 +1,17 @@
 /** The switchovers and drains that a server carries out. They continue without the client, whose address can move with them. */
+import type { ClusterEvent } from '../core/events/event.ts';
 import type { ProcedureRun } from '../planning/procedure-run.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
-import { type ProcedureClient, runProcedure } from './procedure.ts';
+import { type Downtime, type ProcedureClient, type ProcedureResult, runProcedure } from './procedure.ts';
 
 interface Entry {
   run: ProcedureRun;
   isInterrupted: boolean;
+  measureAgain?: ProcedureResult['measureAgain'];
 }
+
+const showDowntimes = (downtimes: readonly Downtime[]): ProcedureRun['downtimes'] =>
+  downtimes.map(({ resource, durationMs, precision = 'exact' }) => ({ resource, durationMs, precision }));
 
 const MAX_KEPT = 50;
 const MAX_PROGRESS_LINES = 200;
@@ -32,12 +37,10 @@ export class ProcedureRuns {
     const report = (text: string): void =>
       update({ progress: [...entry.run.progress, text.trim()].slice(-MAX_PROGRESS_LINES) });
     runProcedure({ ...client, report, isInterrupted: () => entry.isInterrupted }, request).then(
-      ({ outcome, lines, downtimes = [] }) =>
-        update({
-          state: outcome,
-          lines,
-          downtimes: downtimes.map(({ resource, durationMs }) => ({ resource, durationMs })),
-        }),
+      ({ outcome, lines, downtimes = [], measureAgain }) => {
+        entry.measureAgain = measureAgain;
+        update({ state: outcome, lines, downtimes: showDowntimes(downtimes) });
+      },
       (error: Error) =>
         update({ state: 'failed', lines: [error.message, 'a repetition deletes its constraints'] }),
     );
@@ -46,8 +49,15 @@ export class ProcedureRuns {
     return run;
   }
 
-  read(id: string): ProcedureRun | undefined {
-    return this.#entries.get(id)?.run;
+  /** `events`: the present record, which can have the first answer of a program that has moved. */
+  read(id: string, events: readonly ClusterEvent[]): ProcedureRun | undefined {
+    const entry = this.#entries.get(id);
+    const downtimes = entry?.measureAgain?.(events);
+
+    // The record drops its oldest events, and can be behind the one that the procedure has read.
+    if (entry !== undefined && downtimes?.length === entry.run.downtimes.length)
+      entry.run = { ...entry.run, downtimes: showDowntimes(downtimes) };
+    return entry?.run;
   }
 
   /** The procedure ends at its next step, and deletes its constraints. */

@@ -46,6 +46,8 @@ export interface Downtime {
 export interface ProcedureResult extends RunResult {
   /** Absent if they are unknown. */
   readonly downtimes?: readonly Downtime[] | undefined;
+  /** Present while a program has yet to answer. Returns the downtimes of this procedure by a later record. */
+  readonly measureAgain?: (events: readonly ClusterEvent[]) => readonly Downtime[] | undefined;
 }
 
 export async function runProcedure(
@@ -85,10 +87,24 @@ export async function runProcedure(
     return { outcome: reach.outcome, lines: [...moved.lines, ...reach.lines] };
   });
   if (result.outcome !== 'done' || events === undefined) return result;
-  const downtimes = await queryDowntimes(client, events.at(-1)?.order ?? 0);
+  const measured = await measureProcedure(client, events.at(-1)?.order ?? 0);
   // The further lines of a drain name services that may be interrupted right now.
   const hasCautions = request.kind === 'drain' && result.lines.length > 1;
-  return hasCautions && downtimes?.length === 0 ? result : { ...result, downtimes };
+  return hasCautions && measured.downtimes?.length === 0 ? result : { ...result, ...measured };
+}
+
+/** A drain and a switchover end with the last start, but the clients wait for the first answer. */
+async function measureProcedure(
+  client: ProcedureClient,
+  lastOrder: number,
+): Promise<Pick<ProcedureResult, 'downtimes' | 'measureAgain'>> {
+  await waitForRecorder(client);
+  const events = await queryEvents(client);
+  const downtimes = events && measureDowntimes(events, lastOrder);
+  if (!downtimes?.some(({ precision }) => precision === 'lower-limit')) return { downtimes };
+
+  const endOrder = events?.at(-1)?.order;
+  return { downtimes, measureAgain: later => measureDowntimes(later, lastOrder, endOrder) };
 }
 
 export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<ScheduleInput, MoveAction> {
@@ -149,18 +165,20 @@ async function waitForRecorder(client: ProcedureClient): Promise<void> {
   }
 }
 
-export async function queryDowntimes(
+export const queryDowntimes = async (
   client: ProcedureClient,
   lastOrder: number,
-): Promise<Downtime[] | undefined> {
-  await waitForRecorder(client);
-  const events = await queryEvents(client);
-  return events && measureDowntimes(events, lastOrder);
-}
+): Promise<readonly Downtime[] | undefined> => (await measureProcedure(client, lastOrder)).downtimes;
 
 /** An empty list means that no service was interrupted, so an absence without a length gives none. */
-export function measureDowntimes(events: readonly ClusterEvent[], lastOrder: number): Downtime[] | undefined {
-  const absences = listAbsences(events).filter(({ cause, end = cause }) => end.order > lastOrder);
+export function measureDowntimes(
+  events: readonly ClusterEvent[],
+  lastOrder: number,
+  endOrder = Number.POSITIVE_INFINITY,
+): Downtime[] | undefined {
+  const absences = listAbsences(events).filter(
+    ({ cause, end = cause }) => end.order > lastOrder && end.order <= endOrder,
+  );
   const downtimes = absences.flatMap(({ resource, from, to, precision, hasUnknownBegin }) =>
     to === undefined || hasUnknownBegin ? [] : { resource, durationMs: to - from, precision },
   );

@@ -1,4 +1,5 @@
 /** A switchover or drain that a server carries out, as the API and the page show it. */
+import type { Precision } from '../core/events/absences.ts';
 import type { ProcedureRequest } from './procedures/stage.ts';
 
 export const RUN_STATES = ['running', 'done', 'refused', 'failed', 'interrupted'] as const;
@@ -10,7 +11,11 @@ export interface ProcedureRun {
   readonly progress: readonly string[];
   /** The result, or the reasons of a refusal or failure. */
   readonly lines: readonly string[];
-  readonly downtimes: readonly { readonly resource: string; readonly durationMs: number }[];
+  readonly downtimes: readonly {
+    readonly resource: string;
+    readonly durationMs: number;
+    readonly precision: Precision;
+  }[];
 }
 
 /** The command of the shell with the same effect. */

@@ -41,7 +41,9 @@ export class LocalBackend implements Backend {
     if (verb === 'drain') return this.#begin({ kind: verb, node: id }, query) as Reply;
     if (verb === 'switchover')
       return this.#begin({ kind: verb, resource: id, node: query.node }, query) as Reply;
-    if (section === 'procedures') return this.#runs[method === 'GET' ? 'read' : 'interrupt'](id) as Reply;
+    if (section === 'procedures' && method === 'GET')
+      return this.#runs.read(id, this.model.journal.events) as Reply;
+    if (section === 'procedures') return this.#runs.interrupt(id) as Reply;
     if (line === 'POST changes') return this.#commit(body as Change, query) as Reply;
     if (line.endsWith('/replay'))
       return this.#replay(Number(line.split('/')[1]), query.configuration) as Reply;

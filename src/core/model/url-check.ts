@@ -159,3 +159,6 @@ export function findCheckMistake(name: string, value: string): string | undefine
   const reason = lookUp(EXAMINERS, name)?.(value);
   return reason && `${name} is not valid: ${reason}`;
 }
+
+/** The key, among the past durations, of the time from the end of a start to the first good answer of its `check-url`. */
+export const nameWarmUp = (resource: string): string => `${resource} warm-up`;

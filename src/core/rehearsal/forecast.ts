@@ -1,9 +1,11 @@
 /** The expected length of each interruption of a plan, its bound, and their one wording for the shell, the roll and the page. */
 import { formatSpan } from '../base/duration-text.ts';
+import { lookUp } from '../base/table.ts';
 import { formatList } from '../base/text.ts';
+import { nameWarmUp } from '../model/url-check.ts';
 import type { Effect } from './effects.ts';
 import type { Interruption } from './interruptions.ts';
-import { getEnd, isChanging, type PlannedAction, toMeasuredTimes } from './timeline.ts';
+import { type Durations, getEnd, isChanging, type PlannedAction, toMeasuredTimes } from './timeline.ts';
 
 export interface Forecast extends Interruption {
   /** Otherwise `durationMs` mixes past durations and timeouts: it is neither to be expected nor a bound. */
@@ -14,6 +16,8 @@ export interface Forecast extends Interruption {
   readonly measuredMs: number | null;
   /** The operations that `measuredMs` lacks. */
   readonly unmeasured: readonly string[];
+  /** After its last start, the program has needed this long for its first good answer. All times above include it. */
+  readonly warmUpMs?: number | undefined;
 }
 
 /** The positions that can be reached from the first one, without it. */
@@ -24,8 +28,12 @@ function collect(first: number, links: readonly (readonly number[])[]): Readonly
   return reached;
 }
 
-const isDuring = ({ startMs, durationMs }: Interruption, action: PlannedAction): boolean =>
-  isChanging(action) && getEnd(action) >= startMs && action.startMs <= startMs + (durationMs ?? 0);
+/** The end of the action with which the resource returns. */
+export const getLastActionEnd = ({ startMs, durationMs, warmUpMs = 0 }: Forecast): number =>
+  startMs + (durationMs ?? 0) - warmUpMs;
+
+const isDuring = (forecast: Forecast, action: PlannedAction): boolean =>
+  isChanging(action) && getEnd(action) >= forecast.startMs && action.startMs <= getLastActionEnd(forecast);
 
 /**
  * A node under load runs one action at a time. So the bound is the sum of all timeouts, except for the actions that must end
@@ -34,6 +42,7 @@ const isDuring = ({ startMs, durationMs }: Interruption, action: PlannedAction):
 export function addForecasts(
   interruptions: readonly Interruption[],
   actions: readonly PlannedAction[],
+  durations: Durations = {},
 ): readonly Forecast[] {
   const inputs = actions.map(({ after }) => after);
   const followers = actions.map((): number[] => []);
@@ -65,11 +74,15 @@ export function addForecasts(
     const unmeasured = changing.flatMap(({ isMeasured, operation }) => (isMeasured ? [] : operation));
     const [first, last] = [measuredActions[begin], measuredActions[end]];
     const hasMeasurement = first !== undefined && last !== undefined && unmeasured.length < changing.length;
+    // The clients miss a program until it answers, which can be long after its agent has reported the start.
+    const warmUpMs = lookUp(durations, nameWarmUp(resource)) ?? 0;
     return {
       ...interruption,
+      ...(warmUpMs > 0 && { warmUpMs }),
+      durationMs: durationMs + warmUpMs,
       isMeasured: unmeasured.length === 0,
-      boundMs: totalMs - sum(earlier) - sum(later),
-      measuredMs: hasMeasurement ? Math.max(getEnd(last) - first.startMs, 0) : null,
+      boundMs: totalMs - sum(earlier) - sum(later) + warmUpMs,
+      measuredMs: hasMeasurement ? Math.max(getEnd(last) - first.startMs, 0) + warmUpMs : null,
       unmeasured: [...new Set(unmeasured)],
     };
   });
@@ -89,7 +102,7 @@ function formatMeasured({ measuredMs, unmeasured }: Forecast): string | undefine
 
 /** `about 3.0 s; at most 320 s`, or with the `actions` of the plan: `start about 2.0 s, stop not yet measured; at most 320 s`. */
 export function formatForecast(forecast: Forecast, actions: readonly PlannedAction[] = []): string {
-  const { resource, durationMs, boundMs, isMeasured } = forecast;
+  const { resource, durationMs, boundMs, isMeasured, warmUpMs } = forecast;
   if (durationMs === null || boundMs === null) return 'does not return';
   const bound = `at most ${formatBound(boundMs)}`;
   if (isMeasured) return `about ${formatSpan(durationMs)}; ${bound}`;
@@ -100,6 +113,7 @@ export function formatForecast(forecast: Forecast, actions: readonly PlannedActi
   if (measured.length === 0) return [formatMeasured(forecast), bound].filter(Boolean).join('; ');
   const parts = [
     ...measured.map(action => `${action.operation} about ${formatSpan(action.durationMs)}`),
+    ...(warmUpMs === undefined ? [] : [`first answer about ${formatSpan(warmUpMs)}`]),
     ...(others?.map(({ operation }) => operation) ?? ['other actions']).map(
       name => `${name} not yet measured`,
     ),

@@ -1,9 +1,13 @@
 /** A roll, a drain and a switchover with a `check-url`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { define, listPatched, ROLL } from '../../../test/support/hosts/dying-service.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
+import { queryEvents } from '../../client/procedure.ts';
+import { ProcedureRuns } from '../../client/procedure-runs.ts';
 import { nodeName } from '../../core/model/names.ts';
+import { readCib } from '../../sim/steered-cluster.ts';
 
 const FOREVER = 10_000_000;
 
@@ -80,3 +84,33 @@ for (const command of ['resource switchover web a', 'node drain b'])
     assert.match(bad.output, /WARNING: web runs on [ac], but has not served yet/);
     assert.ok(bad.durationMs < good.durationMs + 1000, `${bad.durationMs} ms and ${good.durationMs} ms`);
   });
+
+test('the result of a drain and the next forecast last until a slow program answers', async () => {
+  const site = createSite();
+  const { cluster } = site;
+  breakRelease(site, 'a', { durationMs: 18_000 });
+  const client = {
+    request: async request => cluster.request(cluster.node('a'), request),
+    readInput: async () => ({ cib: readCib(cluster.node('a')), now: cluster.node('a').clock() }),
+    sleep: async (timeMs: number) => cluster.run(timeMs),
+    elapsedMs: () => cluster.world.now,
+  };
+  const runs = new ProcedureRuns();
+  const readDowntime = async () =>
+    runs.read('drain', await queryEvents(client)).downtimes.find(({ resource }) => resource === 'web');
+
+  runs.start('drain', { kind: 'drain', node: 'b' }, client);
+  while (runs.isBusy) await setImmediate();
+  assert.equal((await readDowntime()).precision, 'lower-limit');
+
+  cluster.run(20_000);
+  const { durationMs, precision } = await readDowntime();
+  assert.equal(precision, 'exact');
+  assert.ok(durationMs >= 18_000 && durationMs < 22_000, `${durationMs} ms`);
+
+  await site.crm('node online b');
+  cluster.run(15_000);
+  const { output, errors } = await site.crm('resource switchover web b --plan');
+  const [, seconds] = /^ +web: about ([\d.]+) s; at most/m.exec(output) ?? assert.fail(output + errors);
+  assert.ok(Math.abs(Number(seconds) * 1000 - durationMs) <= 1000, output);
+});

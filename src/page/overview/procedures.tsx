@@ -1,6 +1,7 @@
 /** Switchover and drain: their plan, and then their progress. The server carries them out. */
 import { type ReactNode, useEffect, useState } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
+import { formatPrecision } from '../../core/events/sentences.ts';
 import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import type { Result } from '../../planning/planner.ts';
 import { formatProcedure, type ProcedureRun } from '../../planning/procedure-run.ts';
@@ -153,7 +154,9 @@ function ProgressDialog({
 }): ReactNode {
   const [polls, setPolls] = useState(0);
   const [run, setRun] = useState(first);
-  const { answer, error } = useRequest<ProcedureRun>(`GET procedures/${first.id}`, polls);
+  // After the end, the first answer of a program completes its downtime.
+  const { revision } = useLive();
+  const { answer, error } = useRequest<ProcedureRun>(`GET procedures/${first.id}`, `${polls} ${revision}`);
   const { state, progress, lines, downtimes } = run;
   const shown = progress.filter(
     (text, i) => !text.startsWith('waiting ') || (state === 'running' && i === progress.length - 1),
@@ -180,10 +183,11 @@ function ProgressDialog({
           </State>
         )}
       </p>
-      {downtimes.map(({ resource, durationMs }) => (
+      {downtimes.map(({ resource, durationMs, precision }) => (
         <p key={`${resource} ${durationMs}`} className="pair">
           <span>{resource} was away for</span>
           {formatSpan(durationMs)}
+          {formatPrecision(precision)}
         </p>
       ))}
       {state === 'running' && (

@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import type { Forecast } from '../../core/rehearsal/forecast.ts';
+import { type Forecast, getLastActionEnd } from '../../core/rehearsal/forecast.ts';
 import { type Interruption, listInterruptions } from '../../core/rehearsal/interruptions.ts';
 import { getEnd, isChanging, type TimedAction, toMeasuredTimes } from '../../core/rehearsal/timeline.ts';
 import type { Plan } from '../../planning/plan.ts';
@@ -49,7 +49,7 @@ export function PlanWaterfall({
     const { resource, durationMs } = forecast;
     const startMs = findDrawn(resource, action => action.startMs === forecast.startMs)?.startMs ?? 0;
     if (durationMs === null) return { resource, startMs, durationMs };
-    const last = findDrawn(resource, action => getEnd(action) === forecast.startMs + durationMs);
+    const last = findDrawn(resource, action => getEnd(action) === getLastActionEnd(forecast));
     return {
       resource,
       startMs,

@@ -23,14 +23,16 @@ import { type CommitOptions, commitChange, readConsent } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
 import { createWebClient } from '../procedure-client.ts';
 import { defineRoute, type Route } from './route.ts';
-import { COMMIT, COMMIT_OPTIONS, DIFFERENCES, NAME, NAMES, PLAN } from './schemas.ts';
+import { COMMIT, COMMIT_OPTIONS, DIFFERENCES, NAME, NAMES, PLAN, PRECISION } from './schemas.ts';
 
 const RUN = z.strictObject({
   id: z.string(),
   state: z.enum(RUN_STATES),
   progress: NAMES.describe('The steps and waits so far'),
   lines: NAMES.describe('The result, or the reasons of a refusal or failure'),
-  downtimes: z.array(z.strictObject({ resource: z.string(), durationMs: z.number() })),
+  downtimes: z
+    .array(z.strictObject({ resource: z.string(), durationMs: z.number(), precision: PRECISION }))
+    .describe('A lower limit grows with the first answer of its program, also after the end'),
 });
 
 const PROCEDURE = z.strictObject({
@@ -82,7 +84,8 @@ export function createProcedureRoutes(): readonly Route[] {
       summary: 'The progress of a switchover or drain. Only the server that has begun it has it',
       parameters: ID,
       reply: RUN,
-      handle: (_, { id }) => runs.read(id) ?? reportMissing(`procedure ${id} on this server`),
+      handle: ({ history }, { id }) =>
+        runs.read(id, history.journal.events) ?? reportMissing(`procedure ${id} on this server`),
     }),
     defineRoute({
       method: 'delete',

@@ -209,6 +209,7 @@ export const PLAN = z.strictObject({
       boundMs: z.number().nullable().describe('The longest interruption if all actions succeed'),
       measuredMs: z.number().nullable().describe('The duration without the actions that have never run'),
       unmeasured: NAMES.describe('The operations that measuredMs lacks'),
+      warmUpMs: z.number().optional().describe('The part of these times from the start to the first answer'),
     }),
   ),
   token: z.string(),
@@ -236,7 +237,7 @@ export const COMMIT = z.strictObject({
     .describe('A warning: the change is applied, but other nodes can drop it'),
 });
 
-const PRECISION = z.enum(['exact', 'upper-limit', 'lower-limit', 'estimate']);
+export const PRECISION = z.enum(['exact', 'upper-limit', 'lower-limit', 'estimate']);
 
 export const DOWNTIME = z.strictObject({
   since: z.string().describe('The history has no facts about the service before this time'),
