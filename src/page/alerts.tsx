@@ -2,7 +2,9 @@
 
 import type { ReactNode } from 'react';
 import type { AlertRecipient } from '../core/api/inventory.ts';
+import { numberTwin } from '../core/cib/alerts.ts';
 import { quote } from '../core/crm-language/words.ts';
+import { showEdit } from './data/draft.ts';
 import { backend, useConfigurationVersion } from './data/live.ts';
 import { useRequest } from './data/queries.ts';
 import { addObjects } from './draft/forms/add.tsx';
@@ -83,7 +85,7 @@ interface RecipientProps {
 function Recipient({ alert, siblings }: RecipientProps): ReactNode {
   const { id, path, recipient, recipientId, version, kinds } = alert;
   const twins = siblings.filter(other => other.recipient === recipient);
-  const name = twins.length > 1 ? `${recipient} (${twins.indexOf(alert) + 1} of ${twins.length})` : recipient;
+  const name = numberTwin(alert, twins, recipient);
   const test = { query: recipientId === '' ? {} : { recipientId }, version };
   return (
     <tr>
@@ -97,6 +99,16 @@ function Recipient({ alert, siblings }: RecipientProps): ReactNode {
           <Permitted to="test-alerts">
             <TrialButton run={() => backend.request(`POST alerts/${id}/test`, test)}>Send a test</TrialButton>
           </Permitted>
+          {alert === siblings[0] && (
+            <Permitted to="configure">
+              <Button
+                aria-label={`Add a recipient to ${id}`}
+                onClick={() => dialogStore.set(<RecipientDialog alert={id} />)}
+              >
+                Add a recipient…
+              </Button>
+            </Permitted>
+          )}
           {siblings.length === 1 ? (
             <StepButton verb="delete" subject={id} />
           ) : (
@@ -126,6 +138,19 @@ const DeletionDialog = ({ id, recipient, recipientId, version }: AlertRecipient)
   </Dialog>
 );
 
+const RECIPIENT_HINT = 'A mail address, a URL or a file, as the program expects it';
+
+const RecipientDialog = ({ alert }: { readonly alert: string }): ReactNode => (
+  <Dialog
+    title={`Add a recipient to ${alert}`}
+    manual="operating/monitoring.md#alerts"
+    action="Add to draft"
+    onSubmit={({ to = '' }) => showEdit({ recipient: { alert, value: to } })}
+  >
+    <Field name="to" label="Recipient" required hint={RECIPIENT_HINT} />
+  </Dialog>
+);
+
 const EVENTS = [
   ['meta incidents=true', 'incidents'],
   ['', 'nodes, fencing and resources'],
@@ -151,7 +176,7 @@ const AlertDialog = (): ReactNode => (
       pattern="/.+"
       hint="Its path on all nodes. It gets the event in the variables CRM_alert_*."
     />
-    <Field name="to" label="Recipient" hint="A mail address, a URL or a file, as the program expects it" />
+    <Field name="to" label="Recipient" hint={RECIPIENT_HINT} />
     <Choice name="events" label="Events" options={EVENTS} />
   </Dialog>
 );

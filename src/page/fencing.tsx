@@ -1,6 +1,6 @@
 /** Whether each node can be fenced, with which devices, and when it last was. */
-import type { ReactNode } from 'react';
-import type { Fencing } from '../core/api/inventory.ts';
+import { type ReactNode, useState } from 'react';
+import type { Fencing, Trial } from '../core/api/inventory.ts';
 import { propose } from './data/draft.ts';
 import { backend, useLive } from './data/live.ts';
 import { useRequest } from './data/queries.ts';
@@ -23,7 +23,9 @@ import { Permitted } from './parts/permitted.tsx';
 import { Time } from './parts/text.tsx';
 
 export function FencingPage({ overview }: PageProps): ReactNode {
-  const { answer: fencing, error } = useRequest<Fencing>('GET fencing', useLive().revision);
+  // The result of a test is no change of the cluster, so it brings no new revision.
+  const [tests, setTests] = useState(0);
+  const { answer: fencing, error } = useRequest<Fencing>('GET fencing', `${useLive().revision} ${tests}`);
   if (fencing === undefined) return <Pending error={error} />;
   return (
     <div className="page">
@@ -46,7 +48,7 @@ export function FencingPage({ overview }: PageProps): ReactNode {
       <div className="columns narrow-side">
         <div>
           <Nodes overview={overview} {...fencing} />
-          <Devices {...fencing} />
+          <Devices {...fencing} onTested={() => setTests(count => count + 1)} />
           <Events {...fencing} />
         </div>
         <Levels {...fencing} />
@@ -58,7 +60,7 @@ export function FencingPage({ overview }: PageProps): ReactNode {
 const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => (
   <Sheet title="Nodes" hint="with the devices that this node can use">
     <Table columns={['Node', 'Devices', 'Last success', '']}>
-      {nodes.map(({ name, devices }) => {
+      {nodes.map(({ name, devices, failing }) => {
         const time = history.find(
           ({ target, action, state }) => target === name && action !== 'on' && state === 'success',
         )?.time;
@@ -67,9 +69,14 @@ const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => 
           <tr key={name}>
             <th scope="row">{name}</th>
             <td>
-              <State name={devices.length === 0 ? 'attention' : 'running'}>
-                {devices.join(', ') || 'none from here'}
-              </State>
+              {devices.length === 0 && <State name="attention">none from here</State>}
+              <span className="actions">
+                {devices.map(id => (
+                  <State key={id} name={failing.includes(id) ? 'failed' : 'running'}>
+                    {failing.includes(id) ? `${id} fails` : id}
+                  </State>
+                ))}
+              </span>
             </td>
             <td>{time ? <Time value={time} /> : <span className="hint">none recorded</span>}</td>
             <td>
@@ -93,7 +100,7 @@ const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => 
   </Sheet>
 );
 
-const Devices = ({ devices }: Fencing): ReactNode => (
+const Devices = ({ devices, onTested }: Fencing & { readonly onTested: () => void }): ReactNode => (
   <Sheet title="Devices" hint="a test switches nothing">
     {devices.length === 0 ? (
       <Empty>
@@ -112,7 +119,9 @@ const Devices = ({ devices }: Fencing): ReactNode => (
             </td>
             <td>
               <Permitted to="fence">
-                <TrialButton run={() => backend.request(`POST fencing/${id}/test`)}>Test</TrialButton>
+                <TrialButton run={() => backend.request<Trial>(`POST fencing/${id}/test`).finally(onTested)}>
+                  Test
+                </TrialButton>
               </Permitted>
             </td>
           </tr>

@@ -12,6 +12,7 @@ import { listOptionNames } from '../core/model/options/renamed-options.ts';
 import {
   attribute,
   child,
+  childrenNamed,
   element,
   idOf,
   withAttributes,
@@ -37,6 +38,8 @@ export interface FormEdit {
   readonly options?: { readonly kind: OptionKind; readonly values: Values };
   /** All operations of a primitive. */
   readonly operations?: { readonly resource: string; readonly list: readonly Operation[] };
+  /** A further recipient of an alert. */
+  readonly recipient?: { readonly alert: string; readonly value: string };
   /** All members of a group, in their order. */
   readonly members?: { readonly group: string; readonly list: readonly string[] };
 }
@@ -49,6 +52,7 @@ export function applyFormEdit(cib: XmlElement, edit: FormEdit, now: Instant): Ch
     return createObjects(cib, create, complete);
   }
   if (value !== undefined) return { cib: setAttributeValue(cib, value, value.text || undefined) };
+  if (edit.recipient !== undefined) return addRecipient(cib, edit.recipient);
   if (options !== undefined) return setOptions(cib, options.kind, options.values);
   if (operations !== undefined) return setOperations(cib, operations.resource, operations.list);
   return members === undefined ? { cib } : setGroupMembers(cib, members.group, members.list);
@@ -61,6 +65,26 @@ function createObjects(cib: XmlElement, text: string, complete?: (draft: Draft) 
   complete?.(draft);
   const adjustment = draft.adjustConstraints();
   return isExpectedFailure(adjustment) ? adjustment : { cib: draft.cib };
+}
+
+function addRecipient(
+  cib: XmlElement,
+  { alert: id, value }: NonNullable<FormEdit['recipient']>,
+): ChangeResult {
+  const alert = listObjects(cib).find(object => object.kind === 'alert' && object.id === id);
+  if (alert === undefined) return failWith(`there is no alert ${id}`);
+  const recipients = childrenNamed(alert.element, 'recipient');
+  if (recipients.some(other => attribute(other, 'value') === value))
+    return failWith(`${id} has this recipient already`);
+
+  // A statement numbers its recipients like this, so the alert keeps its form in crm syntax.
+  const usedIds = new Set(listEntries(cib).flatMap(entry => listIds(entry.element)));
+  let number = recipients.length + 1;
+  while (usedIds.has(`${id}-recipient-${number}`)) number += 1;
+
+  const added = element('recipient', { id: `${id}-recipient-${number}`, value });
+  const changed = withChildren(alert.element, [...alert.element.children, added]);
+  return { cib: replaceObject(cib, { ...alert, element: changed }) };
 }
 
 /** The sets that always apply. */

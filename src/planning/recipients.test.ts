@@ -3,9 +3,12 @@ import { test } from 'node:test';
 import { load } from '../../test/support/clusters/paper-cluster.ts';
 import { now, RUNNING } from '../../test/support/clusters/planning-fixture.ts';
 import { hideSecretsInCib } from '../core/cib/access/hide-secrets.ts';
+import { formatAlertFailure, identifyAlert } from '../core/cib/alert-failures.ts';
 import { readAlerts } from '../core/cib/alerts.ts';
+import { findFailedAlerts } from '../core/health/failed-alerts.ts';
 import { hideInOutput, hideInText, hideRecipient } from '../core/model/secrets.ts';
-import type { XmlElement } from '../core/xml/element.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { withChildren, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { exportFile, mergeFile } from './apply/merge-file.ts';
 import { formatText } from './change.ts';
@@ -78,4 +81,22 @@ test('an export that hides only the end of a webhook keeps its URL', () => {
   const url = `https://chat.example.org/hooks/team/${KEY}${KEY}`;
   const { cib } = apply(RUNNING, defineAlert(`"${url}"`));
   assert.equal(apply(cib, defineAlert('"https://chat.example.org/hooks/team/******"')).cib, cib);
+});
+
+test('a failed delivery names its recipient, without the key', () => {
+  const { cib } = apply(RUNNING, defineAlert(`"${FIRST}"`, `"${SECOND}"`, 'root'));
+  const failures = readAlerts(cib, { now })
+    .slice(1)
+    .map(alert => formatAlertFailure({ node: 'a', key: identifyAlert(alert) }, 'timed out'));
+  const children = cib.children.map(part =>
+    part.name === 'status' ? withChildren(part, [...part.children, ...failures]) : part,
+  );
+
+  const status = readClusterStatus({ cib: withChildren(cib, children), now });
+  assert.deepEqual(
+    findFailedAlerts(status).map(({ text }) => text),
+    [`${HIDDEN} (2 of 2)`, 'root'].map(
+      to => `The agent of the alert pager to ${to} has failed on a: timed out`,
+    ),
+  );
 });

@@ -23,7 +23,7 @@ test('a failed alert agent warns until a run succeeds or the alert is changed, a
     cluster.kill('web');
     return take(130_000).map(alert => alert.CRM_alert_incident_state);
   };
-  const warning = `The agent of the alert pager has failed on ${member.name}: exit status 1`;
+  const warning = `The agent of the alert pager to ops has failed on ${member.name}: exit status 1`;
 
   assert.deepEqual(crash(), ['open', 'resolved']);
   assert.equal(readLine(), warning);

@@ -34,7 +34,8 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   '"Replace by mine" keeps the other changes of the colleague': replaceByMine,
   'a missing agent is a risk for a running resource': useMissingAgent,
   'an import asks for a missing password, and names those that stay': importPasswords,
-  'a test and a deletion reach their own recipient': useRecipients,
+  'a test, a deletion and an addition reach their own recipient': useRecipients,
+  'the test of a fence device shows in both tables': testDevice,
   'each warning has its line, and an error of the draft is not one of a file': markLines,
   'a second location for a node replaces the first': replaceLocation,
   'the search and the forms explain a refusal': explainRefusals,
@@ -163,6 +164,35 @@ async function useRecipients(scene: Scene): Promise<void> {
   await page.getByRole('row', { name: /\(2 of 2\)/ }).waitFor();
   assert.deepEqual(readStored(scene).match(/https:[^"]+/g), [URLS[0], URLS[2]]);
   assert.equal(await page.getByText(URLS[1]).count(), 0);
+
+  await press(page, 'Add a recipient to chat');
+  await page.getByRole('textbox', { name: 'Recipient' }).fill(URLS[1]);
+  await press(page, 'Add to draft');
+  await commit(page);
+  await scene.settle();
+  assert.deepEqual(readStored(scene).match(/https:[^"]+/g), [URLS[0], URLS[2], URLS[1]]);
+}
+
+async function testDevice({ page, simulation: { world } }: Scene): Promise<void> {
+  await goTo(page, 'Fencing');
+  const device = page
+    .getByRole('row')
+    .filter({ has: page.getByRole('button', { name: 'Test' }) })
+    .first();
+  const failing = page.getByRole('row', { name: /^pannier .* fails / });
+  const runTest = () => device.getByRole('button', { name: 'Test' }).click();
+  await device.getByText('none recorded').waitFor();
+
+  const { fencingBehaviour } = world;
+  world.fencingBehaviour = () => ({ ...world.settings.fencing, failureShare: 1 });
+  await runTest();
+  await failing.waitFor();
+  await check(page, 'failing-device');
+
+  world.fencingBehaviour = fencingBehaviour;
+  await runTest();
+  await device.locator('time').waitFor();
+  assert.equal(await failing.count(), 0);
 }
 
 async function markLines(scene: Scene): Promise<void> {

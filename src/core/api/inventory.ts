@@ -58,7 +58,12 @@ export interface Fencing {
     readonly problem: string;
   }[];
   /** The devices with which the node of the server can fence each node. */
-  readonly nodes: readonly { readonly name: string; readonly devices: readonly string[] }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly devices: readonly string[];
+    /** Those of its devices that have a `problem`. */
+    readonly failing: readonly string[];
+  }[];
   readonly levels: readonly { readonly target: string; readonly index: number; readonly devices: string }[];
   /** The newest first. */
   readonly history: readonly {

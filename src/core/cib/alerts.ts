@@ -93,3 +93,8 @@ function readFilter(
     attributeNames: new Set(names.flatMap(element => attribute(element, 'name') ?? [])),
   };
 }
+
+/** Tells a recipient from those of its alert that look the same, as two URLs on one host do without their keys. */
+export function numberTwin<Entry>(entry: Entry, twins: readonly Entry[], shown: string): string {
+  return twins.length > 1 ? `${shown} (${twins.indexOf(entry) + 1} of ${twins.length})` : shown;
+}

@@ -39,7 +39,7 @@ test('the failures of an alert agent and of a gate that 0.8.0 has recorded are p
   assert.deepEqual(
     problems.filter(({ kind }) => kind !== 'no-monitor').map(({ text }) => text),
     [
-      'The agent of the alert mail has failed on pannier: exit status 1',
+      'The agent of the alert mail to anna has failed on pannier: exit status 1',
       'door cannot open on pannier, so its clients may still wait',
     ],
   );

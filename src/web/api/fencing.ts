@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import type { Fencing } from '../../core/api/inventory.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import type { ResourceRow } from '../../core/health/rows.ts';
 import { nodeName } from '../../core/model/names.ts';
 import type { FencingEvent } from '../../core/report/status/fencing-history.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type Caller, readWholeState, requireWriteAccess } from '../access.ts';
 import { defineRoute } from './route.ts';
@@ -19,7 +21,9 @@ const FENCING = z.strictObject({
     }),
   ),
   nodes: z
-    .array(z.strictObject({ name: z.string(), devices: NAMES }))
+    .array(
+      z.strictObject({ name: z.string(), devices: NAMES, failing: NAMES.describe('Those with a problem') }),
+    )
     .describe('The devices that this host can use for each node'),
   levels: z.array(z.strictObject({ target: z.string(), index: z.int(), devices: z.string() })),
   history: z.array(
@@ -60,6 +64,13 @@ export const FENCING_ROUTES = [
 
 async function describeFencing(caller: Caller): Promise<Fencing> {
   const { cib, overview, status } = readWholeState(caller);
+  const results = await caller.cluster.query({ kind: 'fencer', operation: 'devices' });
+  const devices = overview.resources
+    .filter(({ agent }) => agent.startsWith('stonith:'))
+    .map(row => describeDevice(status, row, results && child(results, 'device', row.id)));
+  const isFailing = (id: string): boolean =>
+    devices.some(device => device.id === id && device.problem !== '');
+
   const nodes = status.nodes
     .filter(({ kind }) => kind !== 'guest')
     .map(async ({ name }) => {
@@ -68,23 +79,32 @@ async function describeFencing(caller: Caller): Promise<Fencing> {
         operation: 'devices',
         target: nodeName(name),
       });
-      return { name, devices: reply?.children.flatMap(device => idOf(device) ?? []) ?? [] };
+      const ids = reply?.children.flatMap(device => idOf(device) ?? []) ?? [];
+      return { name, devices: ids, failing: ids.filter(isFailing) };
     });
-  const results = await caller.cluster.query({ kind: 'fencer', operation: 'devices' });
   return {
     isEnabled: status.options.fencingEnabled,
-    devices: overview.resources
-      .filter(({ agent }) => agent.startsWith('stonith:'))
-      .map(({ id, agent }) => ({ id, agent, ...readResult(results && child(results, 'device', id)) })),
+    devices,
     nodes: await Promise.all(nodes),
     levels: childrenNamed(sectionOf(cib, 'fencing-topology') ?? cib, 'fencing-level').map(readLevel),
     history: caller.cluster.fencing.map(describeEvent),
   };
 }
 
-function readResult(device: XmlElement | undefined) {
-  const [worked, problem = ''] = ['worked', 'problem'].map(name => device && attribute(device, name));
-  return { workedAt: worked === undefined ? null : new Date(Number(worked)).toISOString(), problem };
+/** This host tests a device only a few times a day, so its monitor on any node can find a fault first. */
+function describeDevice(
+  { failures }: ClusterStatus,
+  { id, agent, state }: ResourceRow,
+  result: XmlElement | undefined,
+) {
+  const hasFailed = state === 'failed' && failures.some(({ resource }) => resource === id);
+  const [worked, problem] = ['worked', 'problem'].map(name => result && attribute(result, name));
+  return {
+    id,
+    agent,
+    workedAt: worked === undefined ? null : new Date(Number(worked)).toISOString(),
+    problem: problem ?? (hasFailed ? 'its start or its monitor has failed' : ''),
+  };
 }
 
 function readLevel(level: XmlElement): Fencing['levels'][number] {
