@@ -5,7 +5,7 @@ import { listPromotables } from '../core/health/weaknesses.ts';
 import { getTopResource } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';
-import { readQuorumRules } from '../core/status/voters.ts';
+import { hasOneQuorum } from '../core/status/voters.ts';
 
 /** These provide a device, on which another resource has to mount a file system. */
 const DEVICE_AGENTS = /^(?:LVM.*|drbd|iscsi|Raid1|mdraid|crypt|rbd)$/;
@@ -40,12 +40,8 @@ function findPromotable(status: ClusterStatus, id: string): string | undefined {
 
 /** The facts that a recipe can depend on. */
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
-  const voters = status.nodes.filter(({ kind }) => kind === 'cluster');
-
-  // A single node gets `two_node` with the next one that joins.
-  const hasOneQuorum = voters.length > 1 && !readQuorumRules(voters).isTwoNode;
   return {
-    hasOneQuorum,
+    hasOneQuorum: hasOneQuorum(status),
     listMountPoints: resource => listMountPoints(status, resource),
     canMoveAlone: resource => canMoveAlone(status, resource),
     findPromotable: resource => findPromotable(status, resource),

@@ -7,10 +7,13 @@ import { instant } from '../core/base/time.ts';
 import { fillNamedTemplate } from '../core/crm-language/recipes/templates.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { selectWarnings } from '../core/health/problems.ts';
+import { listUnsafeSettings } from '../core/health/settings.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { listPlannedActions } from '../core/rehearsal/timeline.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { selectServing } from './deleted-services.ts';
 import { createPlan } from './plan.ts';
 import { Planner } from './planner.ts';
 import { listRefusals } from './risks/risk.ts';
@@ -102,9 +105,32 @@ test('only a cluster with one quorum gets requires=quorum, and the others a note
     assert.doesNotMatch(fill(cib).text, /requires|accept/);
     assert.match(fill(cib).notes.join(), /witness/);
   }
-  assert.match(fill(createCluster(3)).text, /requires=quorum accept-unsafe-setting=/);
+  assert.match(fill(createCluster(3)).text, /requires=quorum/);
   assert.deepEqual(fill(createCluster(3)).notes, []);
   assert.doesNotMatch(fillNamedTemplate('stateless', VALUES).text, /requires/);
+});
+
+test('its requires=quorum is an unsafe setting only if both halves can have quorum', () => {
+  const { text } = fill(createCluster(3));
+  const listUnsafe = (nodes: number, configuration = text): readonly string[] => {
+    const status = readClusterStatus({ cib: load(createCluster(nodes), configuration), now });
+    return listUnsafeSettings(status).map(({ object }) => object);
+  };
+
+  assert.deepEqual(listUnsafe(3), []);
+  assert.deepEqual(listUnsafe(2), ['proxy-ip']);
+  assert.deepEqual(listUnsafe(3, text.replace('requires=quorum', 'requires=nothing')), ['proxy-ip']);
+  assert.deepEqual(listUnsafe(3, text.replace(/^clone proxy .*/m, '$& meta promotable=true')), ['proxy-ip']);
+});
+
+test('a deletion is confirmed by the name of the service, and not at all for its watch', () => {
+  const watch = ['proxy-carrier', 'proxy-carrier-watch'];
+  const deleted = [...watch, 'proxy-ip', 'proxy', 'proxy-unit'];
+  const cib = startProxy();
+
+  assert.deepEqual(selectServing(cib, { deleted, active: deleted }), ['proxy', 'proxy-ip', 'proxy-unit']);
+  assert.deepEqual(selectServing(cib, { deleted, active: watch }), []);
+  assert.deepEqual(selectServing(cib, { deleted: watch, active: watch }), watch);
 });
 
 test('the cluster has no warning', () => {

@@ -53,19 +53,17 @@ async function commit(scene: Scene, { typesName = false } = {}): Promise<void> {
   const { page } = scene;
   await press(page, /^Commit, /);
   if (typesName) {
-    const name = /“(.+)”/.exec((await page.getByText(/^Type “/).textContent()) ?? '')?.[1] ?? '';
-    await page.getByLabel(/^Type/).fill(name);
+    await page.getByLabel('Type “shop”').fill('shop');
     await press(page, 'Delete');
   }
   await runUntilGone(scene, page.getByRole('button', { name: /^Commit(?:, |ting)/ }));
 }
 
-async function deleteService(scene: Scene): Promise<void> {
+async function deleteService(scene: Scene, { typesName }: { readonly typesName: boolean }): Promise<void> {
   await openPanel(scene.page);
   await press(scene.page, 'More');
   await press(scene.page, 'Delete…');
-  // Also a stopped service has the watch of its cable running.
-  await commit(scene, { typesName: true });
+  await commit(scene, { typesName });
 }
 
 async function stopAndDelete(scene: Scene): Promise<void> {
@@ -75,7 +73,8 @@ async function stopAndDelete(scene: Scene): Promise<void> {
   await commit(scene);
   assert.deepEqual(scene.takeActions(), ['stop shop-unit', 'stop shop-ip']);
 
-  await deleteService(scene);
+  // The watch of its cable still runs, and needs no confirmation.
+  await deleteService(scene, { typesName: false });
   assert.deepEqual([...new Set(scene.takeActions())], ['stop shop-carrier-watch']);
 }
 
@@ -99,7 +98,7 @@ async function operateAndDelete(scene: Scene): Promise<void> {
   assert.deepEqual(scene.takeActions(), ['stop shop-ip', 'start shop-ip']);
   assert.deepEqual(cluster.locate('shop-ip'), [spare]);
 
-  await deleteService(scene);
+  await deleteService(scene, { typesName: true });
 }
 
 test('the life of a service in the page', { skip, timeout: 900_000 }, async context => {

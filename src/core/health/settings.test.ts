@@ -10,6 +10,7 @@ for (const [text, objects] of [
   [`${DB} op demote on-fail=ignore`, ['db']],
   [`${DB} op stop on-fail=block op monitor interval=5s on-fail=ignore`, []],
   [`${DB} meta requires=nothing`, ['db']],
+  ['primitive door ocf:pacemaker:gate op stop on-fail=ignore', []],
   [`${DB} meta requires=quorum\nclone dbs db meta promotable=true`, ['db']],
   [`${DB} meta requires=quorum\nclone dbs db`, []],
   [`${DB} meta requires=quorum\nproperty fencing-enabled=false`, ['fencing-enabled']],

@@ -2,17 +2,21 @@
 
 import { memoize } from '../base/memoize.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { findServiceParts } from '../cib/service-parts.ts';
 import { parseBoolean } from '../model/boolean.ts';
+import { isGateAgent } from '../model/gate-agent.ts';
 import { type Disagreement, listDisagreements } from '../model/options/renamed-options.ts';
 import { parseRole } from '../model/role.ts';
 import { MINUS_INFINITY, parseScore } from '../model/score.ts';
 import { formatDataRisk } from '../report/explanation/edit-text.ts';
-import { getActiveNodes, getTopResource } from '../report/status/resource-properties.ts';
+import { getActiveNodes, getTopResource, hasPart } from '../report/status/resource-properties.ts';
 import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
 import { readWatchdogOption } from '../scheduler/fence-coverage.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
+import { hasOneQuorum } from '../status/voters.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
+import { isAddress } from './addresses.ts';
 import { needsNoMonitor } from './agent-designs.ts';
 import { listUnsafeTimes } from './checked-times.ts';
 import { hasCopyState } from './postgresql.ts';
@@ -117,8 +121,9 @@ const listIgnoredEntries = (status: ClusterStatus): readonly Flaw[] => [
 ];
 
 const listIgnoredFailures = (status: ClusterStatus): readonly Flaw[] =>
-  listServices(status).flatMap(([object, { operations }]) =>
-    operations
+  listServices(status).flatMap(([object, { agent, operations }]) =>
+    // A gate has no data, and its failed stop must not fence a node.
+    (agent !== undefined && isGateAgent(agent) ? [] : operations)
       .filter(
         ({ name, xml }) => (name === 'stop' || name === 'demote') && attribute(xml, 'on-fail') === 'ignore',
       )
@@ -128,11 +133,23 @@ const listIgnoredFailures = (status: ClusterStatus): readonly Flaw[] =>
       })),
   );
 
+/** Whether it is the address of a program that runs on all nodes side by side, and that guides it by `check-attribute`. */
+function isStatelessAddress(status: ClusterStatus, id: string, resource: ResourceStatus): boolean {
+  if (!isAddress(resource)) return false;
+  const main = indexResources(status).get(findServiceParts(status.cib, id)?.id ?? '');
+  if (main?.kind !== 'clone' || main.flags.promotable || main.flags.unique) return false;
+  return hasPart(main, ({ meta }) => meta.has('check-attribute'));
+}
+
 /** The instances of an anonymous clone run side by side anyway. */
 const listEarlyStarts = (status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, service]) => {
     const { flags, meta } = service;
     const requires = meta.get('requires');
+    // Two hosts can have that address for some seconds, and both serve its clients.
+    if (requires === 'quorum' && hasOneQuorum(status) && isStatelessAddress(status, object, service))
+      return [];
+
     const runsOnce = (flags.unique || getTopResource(service).flags.promotable) && !flags.remoteConnection;
     return status.options.fencingEnabled && runsOnce && (requires === 'quorum' || requires === 'nothing')
       ? {

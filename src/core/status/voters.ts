@@ -20,6 +20,12 @@ export function readQuorumRules(nodes: readonly NodeStatus[]): QuorumRules {
   return rules ?? createUsualRules(nodes.map(({ id }) => id));
 }
 
+/** Whether at most one side of a broken network has quorum. A single node gets `two_node` with the next one that joins. */
+export function hasOneQuorum({ nodes }: ClusterStatus): boolean {
+  const voters = nodes.filter(({ kind }) => kind === 'cluster');
+  return voters.length > 1 && !readQuorumRules(voters).isTwoNode;
+}
+
 /** The absent nodes of a partition that has enough votes and still no quorum. Only `wait_for_all` has that effect. */
 export function listAwaitedVoters(status: ClusterStatus): readonly string[] {
   if (status.quorate || status.options.values.get('cluster-infrastructure') === 'local-bus') return [];

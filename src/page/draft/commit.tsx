@@ -6,7 +6,7 @@ import type { Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { formatStep } from '../../planning/steps.ts';
 import { commitDraft, type Draft, draftStore } from '../data/draft.ts';
-import { showFailure } from '../data/live.ts';
+import { backend, showFailure } from '../data/live.ts';
 import { Button, type PageProps, saveFile } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Permitted } from '../parts/permitted.tsx';
@@ -88,7 +88,7 @@ export function Footer(props: FooterProps): ReactNode {
         <Button
           kind="main"
           disabled={!isChecked || isBusy || obstacle !== undefined}
-          onClick={() => plan && confirmDeletions({ overview }, plan, () => commit(plan))}
+          onClick={() => plan && showFailure(confirmDeletions({ overview }, plan, () => commit(plan)))}
         >
           {isBusy ? 'Committing …' : describeCommit(plan, dangers)}
         </Button>
@@ -132,11 +132,19 @@ function describeCost(plan: Plan): string | undefined {
 }
 
 /** The deletion of an active resource needs its typed name. */
-function confirmDeletions({ overview }: PageProps, { differences }: Plan, commit: () => void): void {
+async function confirmDeletions(
+  { overview }: PageProps,
+  { differences }: Plan,
+  commit: () => void,
+): Promise<void> {
   const deleted = new Set(differences.filter(({ after }) => after === '').map(({ id }) => id));
-  const active = overview.resources
+  const running = overview.resources
     .filter(({ id, cells }) => deleted.has(id) && Object.keys(cells).length > 0)
     .map(({ id }) => id);
+  const active =
+    running.length === 0
+      ? []
+      : await backend.query('servingDeletions', { deleted: [...deleted], active: running });
   if (active[0] === undefined) commit();
   else
     dialogStore.set(

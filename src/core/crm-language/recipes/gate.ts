@@ -61,7 +61,7 @@ export const GATE: Recipe = {
   },
   // Each operation names its `on-fail`, because a default such as `fence` or `standby` would reach the service.
   text: `primitive {id} ocf:pacemaker:gate params close={close} open={open} patience={patience} lease={lease} \\
-  meta self-heal=true accept-unsafe-setting="a gate has no data, and its failed stop must not fence a node" \\
+  meta self-heal=true \\
   op start timeout={timeout} on-fail=restart op stop timeout={timeout} on-fail=ignore \\
   op reload-agent timeout={timeout} on-fail=restart op monitor interval=10s timeout={timeout} on-fail=restart
 colocation {id}-with-{resource} inf: {id} {beside} influence=false

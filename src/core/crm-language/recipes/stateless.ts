@@ -12,10 +12,8 @@ const IPV4_VALUES = { announcements: '1' };
 /** The detection of duplicates would fail the start while a lost node still has the address. */
 const IPV6_VALUES = { nodad: 'true' };
 
-const EARLY_START = {
-  requires: 'quorum',
-  reason: 'the program has no data, so its address need not wait for a fencing',
-};
+/** The program has no data, so its address need not wait for a fencing. */
+const EARLY_START = { requires: 'quorum' };
 
 const LATE_START_NOTE =
   'the address waits for the fencing of a lost node, because both halves of a cluster of two nodes would have quorum. To end that wait, add a witness before you run this recipe: crm cluster init qdevice --qnetd-hostname HOST';
@@ -93,7 +91,7 @@ export const STATELESS: Recipe = {
   op start timeout=100s op stop timeout=100s op monitor interval=500ms timeout=30s
 clone {id} {id}-unit
 primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} arp_count_refresh={announcements} nodad={nodad} \\
-  meta verify-stop=true self-heal=true reset-connections=true resource-stickiness=1 requires={requires} accept-unsafe-setting={reason} \\
+  meta verify-stop=true self-heal=true reset-connections=true resource-stickiness=1 requires={requires} \\
   op start timeout=20s op stop timeout=20s op monitor interval=5s timeout=20s
 colocation {id}-ip-with-unit inf: {id}-ip {id}
 order {id}-ip-after-unit Optional: {id} {id}-ip
