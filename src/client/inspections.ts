@@ -103,6 +103,12 @@ function listHarms(
   return refuse(`the check for ${resource} has no result (${reports.message}); ${remedy}`);
 }
 
+/** The other nodes also get an answer from the node that has the address. That node has named the better remedy. */
+function dropAnswersOfNodes(harms: readonly NodeHarm[]): readonly NodeHarm[] {
+  const onNodes = harms.filter(({ cause }) => cause === 'host-address').map(({ resource }) => resource);
+  return harms.filter(({ cause, resource }) => cause !== 'foreign-address' || !onNodes.includes(resource));
+}
+
 const listTested = (node: string, reports: readonly Report[] | Failure | undefined): readonly TestedHost[] =>
   reports === undefined || isExpectedFailure(reports)
     ? []
@@ -141,8 +147,9 @@ async function inspectNodes(client: InspectionClient, changes: AgentChanges) {
   const job = { candidates: [], questions: { tests: { ...NO_TESTS, ...stopTests, validations } } };
   const ofThisHost = await runInParts(job, async part => client.inspectThisHost?.(part));
 
+  const harms = answers.flatMap(({ inspection, reports }) => listHarms(inspection, reports));
   return {
-    harms: dropCommonData(answers.flatMap(({ inspection, reports }) => listHarms(inspection, reports))),
+    harms: dropCommonData(dropAnswersOfNodes(harms)),
     hosts: [...hosts, ...listTested('this host', ofThisHost).map(host => ({ ...host, isStandIn: true }))],
   };
 }

@@ -268,3 +268,56 @@ test('a new unit that pulls in the unit of an existing service is refused', asyn
   const { refusals } = await listRefusalsOf(context, WIKI_WANTS_SHOP, SHOP, WIKI);
   assert.match(refusals, /wiki.service pulls in shop.service/);
 });
+
+test('a unit that no host has is refused, unless its resource stays stopped', async context => {
+  const inspect = (states: readonly string[], update = SHOP) =>
+    listRefusalsOf(context, { states }, '', update);
+
+  const nowhere = await inspect(['not-found', 'not-found']);
+  assert.match(
+    nowhere.refusals,
+    /^no node can start shop, because shop.service is not installed on node1, node2; /,
+  );
+  assert.equal(nowhere.warnings, '');
+  const banned = await inspect(['masked', 'loaded'], `${SHOP}\nlocation never shop -inf: node2`);
+  assert.match(banned.refusals, /because shop.service is masked on node1; /);
+
+  for (const { refusals, warnings } of [
+    await inspect(['not-found', 'loaded']),
+    await inspect(['not-found', 'not-found'], `${SHOP} meta target-role=Stopped`),
+  ]) {
+    assert.equal(refusals, '');
+    assert.match(warnings, /shop cannot start there, because shop.service is not installed/);
+  }
+});
+
+/** Each neighbour answers with this hardware address. node1 can have the address itself. */
+const withNeighbour = ({ router = '02:fe', ownAddress = '10.0.0.1' } = {}) => ({
+  shell: `sleep() { :; }
+ip() {
+  case "$*" in
+    '-o addr') [ $host != node1 ] || echo '2: eth0    inet ${ownAddress}/24 scope global' ;;
+    '-o route get '*) echo "$4 dev eth0 src 10.0.0.1" ;;
+    '-o route') echo 'default via 10.0.0.254 dev eth0' ;;
+    'neigh show to 10.0.0.254 '*) echo '10.0.0.254 lladdr ${router} STALE' ;;
+    *'nud reachable') echo "$4 lladdr 02:07 REACHABLE" ;;
+  esac
+}`,
+});
+
+for (const [title, update, host, expected] of [
+  ['is refused', VIP, {}, /^node1, node2: another host \(02:07\) answers for 10.0.0.100, /],
+  [
+    'has one refusal if that is a node',
+    VIP,
+    { ownAddress: '10.0.0.100' },
+    /^node1: eth0 has the address [^\n]*$/,
+  ],
+  ['is accepted if that is a router with proxy ARP', VIP, { router: '02:07' }, ACCEPTED],
+  ['is accepted while it stays stopped', `${VIP} meta target-role=Stopped`, {}, ACCEPTED],
+  ['is accepted in a maintenance', `${VIP}\nproperty maintenance-mode=true`, {}, ACCEPTED],
+  ['is accepted without its ticket', `${VIP}\nrsc_ticket here site: vip`, {}, ACCEPTED],
+  ['is accepted for an example', 'primitive vip IPaddr2 ip=192.0.2.9', {}, ACCEPTED],
+] as const)
+  test(`an address for which a neighbour answers ${title}`, async context =>
+    assert.match((await listRefusalsOf(context, withNeighbour(host), '', update)).refusals, expected));

@@ -13,6 +13,7 @@ import { checkHiddenFiles } from './hidden-files.ts';
 import { Inquiry } from './inquiry.ts';
 import { findLeftFiles } from './left-files.ts';
 import { checkDatabaseListeners, checkLocalDatabases } from './local-databases.ts';
+import { checkNeighbours } from './neighbours.ts';
 import { checkHostAddresses } from './network.ts';
 import { checkNfsInitScript, checkNfsTracker, checkOtherExports } from './nfs.ts';
 import { checkPresentMounts } from './present-mounts.ts';
@@ -25,8 +26,10 @@ import { readUnits, type Units } from './units.ts';
 
 type CreateCheck = (services: readonly NewService[], units: Units) => Check | undefined;
 
-/** `checkStarters` finds `boot-mount` and more of `boot-start`, and `findLeftFiles` finds `left-files`. */
-const CHECKS: Readonly<Record<Exclude<HostHarm, 'boot-mount' | 'left-files'>, readonly CreateCheck[]>> = {
+/** `checkStarters` finds the first, and more of `boot-start`. `findLeftFiles` and `checkNeighbours` find the others. */
+type SpecialHarm = 'boot-mount' | 'left-files' | 'foreign-address';
+
+const CHECKS: Readonly<Record<Exclude<HostHarm, SpecialHarm>, readonly CreateCheck[]>> = {
   'boot-start': [checkAutostart, checkPostgresqlStart],
   'no-calendar': [checkCalendars],
   'present-mount': [checkPresentMounts],
@@ -47,7 +50,7 @@ const NO_LAYOUT: Layout = { services: [], clones: [] };
 async function findHarms(
   access: HostAccess,
   host: ClusterHost,
-  { candidates, questions: { layout = NO_LAYOUT, movers = [] } }: Job,
+  { candidates, questions: { layout = NO_LAYOUT, movers = [], claims = [] } }: Job,
 ): Promise<readonly FoundHarm[] | Failure> {
   const inquiries: Inquiry[] = [];
   const inquire = (folders: readonly string[]): Inquiry => {
@@ -76,6 +79,7 @@ async function findHarms(
   const { results, failure } = await runChecks(access, host, [
     checkStarters(services, units, layout),
     ...checks,
+    checkNeighbours(services, claims),
   ]);
   if (failure !== undefined) return failWith(failure);
 

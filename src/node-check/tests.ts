@@ -85,12 +85,21 @@ async function checkSetups({ access, host, inquiry }: Target, tests: Tests): Pro
   const checks = [checkLinks, checkMigrationLogins, checkGaleraNames, probeOwners].map(create =>
     create(services),
   );
-  const { results } = await runChecks(access, host, [checkUnits(services, units), ...checks]);
-  return results.map(([resource, result]) =>
-    'text' in result
-      ? { resource, kind: 'warning', text: result.text }
-      : { resource, kind: 'owner', name: result.name, text: result.value },
-  );
+  const [ofUnits, others] = await Promise.all([
+    runChecks(access, host, [checkUnits(services, units)]),
+    runChecks(access, host, checks),
+  ]);
+  return [
+    ...ofUnits.results.flatMap(([resource, result]): TestResult | [] =>
+      'text' in result ? { resource, kind: 'missing-unit', text: result.obstacle ?? result.text } : [],
+    ),
+    ...others.results.map(
+      ([resource, result]): TestResult =>
+        'text' in result
+          ? { resource, kind: 'warning', text: result.text }
+          : { resource, kind: 'owner', name: result.name, text: result.value },
+    ),
+  ];
 }
 
 /** A CIB with only this resource is the standard input, so that no password appears in a list of processes. */

@@ -86,6 +86,12 @@ const reportOnHosts = report =>
 
 const SLOW_UNIT = { type: 'app', start: 90, stop: 300, stopSteps: 1, killsProcesses: true };
 
+const MISSING_UNITS = ['app', 'shop-unit'].map(resource => ({
+  resource,
+  kind: 'missing-unit',
+  text: 'app.service is not installed',
+}));
+
 const NEW_UNIT = withLines(
   { present: define('web'), ...adding(UNIT) },
   { 'script run': 'script run application id=app unit=app ip=192.0.2.9' },
@@ -321,6 +327,11 @@ const OF_HOSTS = {
     deleted: ['op-options'],
     rewrite: reportOnHosts({ tests: { limits: [SLOW_UNIT], advice: [], results: [] } }),
     sentence: /gives app 300 s to stop, but its stop timeout is 120 s/,
+  },
+  'missing-unit': {
+    ...withLines(NEW_UNIT, { 'script run': 'script run application id=shop unit=app ip=192.0.2.9' }),
+    rewrite: reportOnHosts({ tests: { limits: [], advice: [], results: MISSING_UNITS } }),
+    sentence: /no node can start \S+, because app\.service is not installed on a, b, c/,
   },
   'rejected-parameters': {
     present: define('web', 'params fake=one'),

@@ -184,6 +184,44 @@ testOnHosts(
     });
 
     await context.test(
+      'the address of a neighbour that drops all packets is refused, until it is free',
+      async () => {
+        const inNeighbour = 'ip netns exec neighbour';
+        await hosts.execute(
+          'node2',
+          `set -e; ip netns add neighbour; ip link add guest link eth0 netns neighbour type macvlan
+${inNeighbour} ip address add 10.77.0.135/24 dev guest; ${inNeighbour} ip link set guest up
+${inNeighbour} nft 'add table inet closed; add chain inet closed input { type filter hook input priority 0; policy drop; }'`,
+        );
+        const recipe = 'crm script run virtual-ip id=taken ip=10.77.0.135';
+        assert.match(
+          await expectRefusal(hosts, recipe),
+          /^node1: another host \(\S+\) answers for 10.77.0.135/,
+        );
+
+        // node1 still has the neighbour in its cache.
+        await hosts.execute('node2', `${inNeighbour} ip link delete guest`);
+        await hosts.execute('node1', `${recipe} && crm_resource --wait`);
+      },
+    );
+
+    await context.test(
+      'a unit that no host has is refused, and a removed one does not stay failed',
+      async () => {
+        const add = 'crm configure primitive rude systemd:rude';
+        assert.match(await expectRefusal(hosts, add), /rude.service is not installed on node1, node2/);
+
+        const program = `sh -c 'trap "exit 3" TERM; sleep infinity & wait'`;
+        await hosts.writeFile('/etc/systemd/system/rude.service', `[Service]\nExecStart=${program}\n`);
+        await hosts.execute('node1', `${add} && crm_resource --wait`);
+        const node = await cluster.findNodeOf('rude');
+        await remove(hosts, 'rude');
+        assert.match(await hosts.execute(node, 'journalctl -u rude'), /Failed with result/);
+        assert.equal(await hosts.succeeds(node, 'systemctl is-failed rude'), false);
+      },
+    );
+
+    await context.test(
       'DRBD is refused without a fencing policy, and accepted with one in the section common',
       async () => {
         const plan = 'crm --force configure primitive mirror ocf:linbit:drbd drbd_resource=r0 --plan 2>&1';

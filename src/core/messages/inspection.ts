@@ -94,6 +94,8 @@ const TESTED_SERVICE = openRecord({
   hasNewAgent: BOOLEAN,
   group: optional(TEXT),
   isActiveHere: BOOLEAN,
+  /** The configuration keeps it stopped. */
+  isOff: optional(BOOLEAN),
   mayRunHere: BOOLEAN,
   runsEverywhere: BOOLEAN,
   storage: STORAGE,
@@ -132,6 +134,8 @@ export type Tests = TypeOf<typeof TESTS>;
 export const QUESTIONS = openRecord({
   layout: optional(LAYOUT),
   movers: optional(list(MOVER)),
+  /** The ids of the candidates whose address would start, and that no other host may have. */
+  claims: optional(list(TEXT)),
   tests: optional(TESTS),
 });
 type Questions = TypeOf<typeof QUESTIONS>;
@@ -148,7 +152,7 @@ const MAX_VALIDATIONS = 5;
 /** Returns no part for a job that asks nothing. */
 export function splitJob({
   candidates: all,
-  questions: { layout, movers: allMovers, tests },
+  questions: { layout, movers: allMovers, claims: allClaims = [], tests },
 }: Job): readonly Job[] {
   const parts: Job[] = [];
   for (let i = 0; ; i += 1) {
@@ -164,8 +168,10 @@ export function splitJob({
 
     const hasTests = units.length + advisers.length + services.length + validations.length > 0;
     if (candidates.length + movers.length === 0 && !hasTests) return parts;
+    const claims = allClaims.filter(id => candidates.some(candidate => candidate.id === id));
     const questions = {
       ...(layout && candidates.length > 0 && { layout }),
+      ...(claims.length > 0 && { claims }),
       ...(movers.length > 0 && { movers }),
       ...(tests && hasTests && { tests: { ...tests, units, advisers, services, validations } }),
     };
@@ -207,6 +213,7 @@ export const RESULT_KINDS = [
   'broken-agent',
   'no-metadata',
   'missing-agent',
+  'missing-unit',
   'unfinished',
   'warning',
   'owner',

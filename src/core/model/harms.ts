@@ -27,6 +27,7 @@ const OF_HOSTS = {
   'same-disk': 'another resource mounts the disk under another name',
   'hidden-files': 'a host has files in the mount point, which the disk would hide',
   'host-address': 'a host has the address, or adds it at boot',
+  'foreign-address': 'a host outside the cluster answers for the address',
   'unfenced-mirror': 'the resource of DRBD has no fencing policy, so an outdated disk could be promoted',
   'nfs-leftover': 'an init script or a running nfsdcld would make a move of the NFS server fail',
   'other-export': 'a host has the folder in /etc/exports, which would admit further clients',

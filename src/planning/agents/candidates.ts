@@ -2,9 +2,11 @@
 
 import { readServiceAddress } from '../../core/health/addresses.ts';
 import { findBarredPrimitives, listByDiscovery } from '../../core/health/barred-primitives.ts';
+import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { listHostNodes } from '../../core/health/node-checks.ts';
 import { runsOnAllNodes } from '../../core/health/plain-clones.ts';
 import { listServices } from '../../core/health/settings.ts';
+import { findAwaitedTicket } from '../../core/health/tickets.ts';
 import { listCompanions } from '../../core/health/ties.ts';
 import {
   type Candidate,
@@ -80,6 +82,20 @@ const isDown = ({ online, unclean }: NodeStatus): boolean => !online && !unclean
 const needsInspection = (status: ClusterStatus, node: NodeStatus, service: ResourceStatus): boolean =>
   !isDown(node) || (node.kind === 'cluster' && readDisk(status, service) !== undefined);
 
+/** Whether an answer from any host for the address of this new resource shows a conflict. The cluster has had the `former` addresses. */
+function claimsAddress(status: ClusterStatus, service: ResourceStatus, former: ReadonlySet<string>): boolean {
+  const address = readServiceAddress(status, service);
+  if (address === undefined || former.has(address)) return false;
+  // The nodes of a demo share a workstation, whose network is not theirs.
+  if (status.options.values.get('cluster-infrastructure') !== 'corosync') return false;
+  // The cluster is to take over an address that is in use.
+  if (!service.flags.managed || status.nodes.some(({ maintenance }) => maintenance)) return false;
+  // Until its start, the address can stay with the old server, or with the site that has the ticket.
+  if (isStoppedOnPurpose(service) || findAwaitedTicket(status, service) !== undefined) return false;
+  // With direct routing, the load balancer has the address, too.
+  return !runsOnAllNodes(status, service) && !readParameters(status, service, undefined).has('lvs_support');
+}
+
 export function listInspections(
   input: ScheduleInput,
   changed: XmlElement,
@@ -131,7 +147,11 @@ export function listInspections(
 
   const unprobed = listByDiscovery(after, /never|exclusive/);
   const needsLayout = added.some(([, service]) => readServiceAddress(after, service) === undefined);
-  const questions = needsLayout ? { layout: describeLayout(after) } : {};
+  const claims = added.flatMap(([id, service]) => (claimsAddress(after, service, addresses) ? id : []));
+  const questions = {
+    ...(needsLayout && { layout: describeLayout(after) }),
+    ...(claims.length > 0 && { claims }),
+  };
   return listHostNodes(after)
     .map(node => ({
       node: node.name,

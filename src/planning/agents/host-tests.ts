@@ -1,5 +1,6 @@
 /** The tests that each host runs for a change. */
 
+import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { listHostNodes } from '../../core/health/node-checks.ts';
 import { indexResources } from '../../core/health/ties.ts';
 import {
@@ -83,6 +84,7 @@ function describeService(service: HostService, hasNewAgent: boolean): TestedServ
   return {
     ...{ id, agent, isActiveHere, storage, mayRunHere, runsEverywhere, hasNewAgent },
     ...(group !== undefined && { group }),
+    ...(isStoppedOnPurpose(service.resource) && { isOff: true }),
     parameters: toPairs(service.parameters).filter(({ name }) => TESTED_PARAMETERS.includes(name)),
     requiredAgents: service.listRequiredAgents(),
     migrationTargets,

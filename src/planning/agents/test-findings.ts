@@ -2,7 +2,12 @@
 
 import { compareNames } from '../../core/base/text.ts';
 import { compareFacts, describeObstacle } from '../../core/health/host-facts.ts';
-import { decodeLimits, type TestResult, type TestResults } from '../../core/messages/inspection.ts';
+import {
+  decodeLimits,
+  type TestedService,
+  type TestResult,
+  type TestResults,
+} from '../../core/messages/inspection.ts';
 import { mayBeUnit } from '../../core/model/known-agents.ts';
 import { createFinding, type Finding } from '../risks/finding.ts';
 import type { AgentChanges } from './changed-agents.ts';
@@ -70,10 +75,25 @@ function compareOwners(owners: readonly NodeResult[]): readonly Line[] {
   );
 }
 
+/** The online nodes that may run a primitive, each with the description that its test has had. */
+type Places = ReadonlyMap<string, TestedService>;
+
+/** Nothing if any node may have the unit. A stopped resource can get its unit later. */
+function refuseMissingUnit(reports: readonly NodeResult[], places: Places): Finding | undefined {
+  const [first] = reports;
+  const isDue = places.values().some(({ hasNewAgent, isOff }) => hasNewAgent && !isOff);
+  const isEverywhere = places.keys().every(name => reports.some(({ node }) => node === name));
+  if (first === undefined || !isDue || !isEverywhere) return undefined;
+
+  const reasons = mergeLines(reports).map(({ nodes, text }) => `${text} on ${nodes}`);
+  const message = `no node can start ${first.resource}, because ${reasons.join(', and ')}; correct the name, or install the unit first`;
+  return createFinding('missing-unit', { object: first.resource, message });
+}
+
 function judgePrimitive(
   change: ChangedPrimitive,
   results: readonly NodeResult[],
-  mayRunOn: (node: string) => boolean,
+  places: Places,
 ): { readonly findings: readonly Finding[]; readonly warnings: readonly Line[] } {
   const { id, agent } = change.primitive;
   const select = (kind: TestResult['kind']) => results.filter(result => result.kind === kind);
@@ -82,11 +102,14 @@ function judgePrimitive(
   const broken = [...select('broken-agent'), ...(select('metadata').length > 0 ? select('no-metadata') : [])];
   // The probe of a fence device does not run its agent, and a probe counts the service of a missing agent as stopped.
   const [fatal, harmless] = agent.standard === 'stonith' ? [[], broken] : [broken, []];
-  const obstacles = [...select('missing-agent'), ...harmless].filter(({ node }) => mayRunOn(node));
+  const refusal = refuseMissingUnit(select('missing-unit'), places);
+  const lacks = [...select('missing-agent'), ...(refusal ? [] : select('missing-unit')), ...harmless];
+  const obstacles = lacks.filter(({ node }) => places.has(node));
   const unfinished = select('unfinished').filter(({ isStandIn }) => !isStandIn);
 
   return {
     findings: [
+      ...(refusal ? [refusal] : []),
       ...fatal.map(describeBrokenAgent),
       ...select('rejection').map(result => describeRejection(change, result)),
     ],
@@ -123,10 +146,12 @@ export function judgeTests(
   );
   const judgements = primitives.map(change => {
     const { id } = change.primitive;
-    const mayRunOn = (name: string): boolean =>
-      tests.find(({ node }) => node === name)?.tests.services.find(service => service.id === id)
-        ?.mayRunHere === true;
-    return judgePrimitive(change, results.get(id) ?? [], mayRunOn);
+    const places = tests.flatMap(({ node, tests: { services } }) =>
+      services
+        .filter(service => service.id === id && service.mayRunHere)
+        .map(service => [node, service] as const),
+    );
+    return judgePrimitive(change, results.get(id) ?? [], new Map(places));
   });
 
   return [

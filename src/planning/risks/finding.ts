@@ -55,6 +55,7 @@ export const RULES = {
   // Hosts and agents.
   'host-harm': refused('harm'),
   'silent-host': refused('harm'),
+  'missing-unit': refused('rejection'),
   'rejected-parameters': refused('rejection'),
   'unread-parameter': refused('rejection'),
   'doubted-parameters': asked('rejection'),

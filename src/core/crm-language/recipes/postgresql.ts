@@ -17,7 +17,14 @@ export const SETUP: TerminalRecipe = {
   category: 'Database',
   summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
   conditions: [
-    ...check('unchosen-data', 'refused-login', 'other-starter', 'taken-address', 'host-address'),
+    ...check(
+      'unchosen-data',
+      'refused-login',
+      'other-starter',
+      'taken-address',
+      'host-address',
+      'foreign-address',
+    ),
     {
       text: 'Delete your own scripts and jobs of cron that start PostgreSQL: a fenced primary would return writable.',
       reason: 'The set-up disables its unit, but cannot tell what any other script does.',

@@ -19,6 +19,7 @@ export const REDIS: TerminalRecipe = {
       'other-starter',
       'taken-address',
       'host-address',
+      'foreign-address',
     ),
     {
       text: 'A failure can lose the writes of the last two monitors.',

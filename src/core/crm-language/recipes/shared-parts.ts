@@ -31,7 +31,7 @@ export const formatOwnAddress = (...options: readonly string[]): string =>
 
 export const OWN_ADDRESS = formatOwnAddress('reset-connections=true');
 
-export const ADDRESS_CHECKS = check('taken-address', 'host-address');
+export const ADDRESS_CHECKS = check('taken-address', 'host-address', 'foreign-address');
 
 export const formatFileSystem = (id: string): string => `primitive ${id} ocf:heartbeat:Filesystem \\
   params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true verify-writes=true \\
