@@ -7,7 +7,7 @@ import { isTicketVerb, type Step } from './steps.ts';
 
 export function getStepAbility({ verb }: Pick<Step, 'verb'>): Ability {
   if (verb === 'fence' || verb === 'confirm' || isTicketVerb(verb)) return 'fence';
-  return verb === 'delete' || verb === 'remove' ? 'configure' : 'operate';
+  return ['delete', 'remove', 'scale', 'capacity'].includes(verb) ? 'configure' : 'operate';
 }
 
 export function getDifferenceAbility({ id, before, after }: Difference): Ability {

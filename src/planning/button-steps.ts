@@ -1,7 +1,8 @@
-/** The steps of the page's buttons "Delete" and "Move", whose dialogs show the object that they act on. */
+/** The steps of the page's buttons "Delete", "Move" and "Copies", whose dialogs show the object that they act on. */
 
 import { findResourcePart } from '../core/cib/resource-index.ts';
 import { isCompanion } from '../core/cib/service-parts.ts';
+import { findDeclaredCopies } from '../core/health/plain-clones.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { idOf } from '../core/xml/element.ts';
@@ -13,7 +14,7 @@ import type { Step } from './steps.ts';
 export function findButtonSteps(
   status: ClusterStatus,
   resource: string,
-): Readonly<Record<'delete' | 'move', Step>> {
+): Readonly<Record<'delete' | 'move', Step> & { scale?: Step }> {
   const { cib } = status;
   const subject = stripInstanceNumber(resource);
   const { xml, top } = findResourcePart(cib, subject) ?? {};
@@ -26,8 +27,10 @@ export function findButtonSteps(
   const isRemovable = isService || (isWhole && isCompanion(cib, id));
 
   const [address] = isService ? listMovedAddresses(status, id) : [];
+  const copies = isService && main !== undefined ? findDeclaredCopies(main) : undefined;
   return {
     delete: isRemovable ? { verb: 'remove', subject: id } : { verb: 'delete', subject },
     move: { verb: 'move', subject: address?.id ?? subject },
+    ...(copies !== undefined && { scale: { verb: 'scale', subject: id, copies } }),
   };
 }

@@ -13,12 +13,15 @@ import type { SyntaxProblem } from '../core/crm-language/parse/statement.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { nodeName, resourceId } from '../core/model/names.ts';
 import { hideInText } from '../core/model/secrets.ts';
+import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { applyStep } from './apply-step.ts';
+import { planCapacities } from './capacities.ts';
 import { undoDifferences } from './procedures/undo.ts';
 import { keepAccess } from './risks/access.ts';
+import { planScaling } from './scaling.ts';
 import { hideSecrets } from './secrets.ts';
 import { planRemoval } from './service-removal.ts';
 import { findServiceSteps } from './service-steps.ts';
@@ -101,10 +104,7 @@ export function applyChange(
       ? findServiceSteps({ cib: draft.cib, now }, named)
       : [named]) {
       resolved.push(step);
-      const result: Failure | { readonly cib: XmlElement; readonly warnings?: readonly string[] } =
-        step.verb === 'remove'
-          ? planRemoval({ cib: draft.cib, now }, step.subject)
-          : applyStep(draft.cib, step, now);
+      const result = planStep({ cib: draft.cib, now }, step);
       if (isExpectedFailure(result)) {
         // The further parts would only repeat the problem.
         problems.push({ object: step.subject, message: result.message });
@@ -122,6 +122,16 @@ export function applyChange(
     problems,
     warnings: warnings.map(message => ({ message })),
   };
+}
+
+function planStep(
+  input: ScheduleInput,
+  step: Step,
+): Failure | { readonly cib: XmlElement; readonly warnings?: readonly string[] } {
+  if (step.verb === 'remove') return planRemoval(input, step.subject);
+  if (step.verb === 'scale') return planScaling(input, step);
+  if (step.verb === 'capacity') return planCapacities(input, step);
+  return applyStep(input.cib, step, input.now);
 }
 
 /** Parses only the changed statements if none is deleted. After an error, the whole text gives the right line numbers. */

@@ -1,6 +1,7 @@
 /** The nodes on which each resource could run, now or after a failover. */
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { INFINITY, MINUS_INFINITY } from '../core/model/score.ts';
+import { addNeeds, hasCapacity } from '../core/scheduler/assign/capacity.ts';
 import { listThisWithColocations } from '../core/scheduler/assign/colocations.ts';
 import { findPartner } from '../core/scheduler/explain/score-reasons.ts';
 import type { Cluster } from '../core/scheduler/model/cluster.ts';
@@ -70,10 +71,21 @@ function listOwnScores(resource: Resource, node: Node): readonly number[] {
   return scores;
 }
 
+/** The score has only the room at the time of the assignment. The resources that were assigned later can have filled the node. */
+function hasRoom(resource: Resource, node: Node): boolean {
+  if (resource.cluster.status.options.placementStrategy === 'default') return true;
+
+  const needs = new Map<string, number>();
+  const members = resource.parent?.kind === 'group' ? resource.parent.children : [resource];
+  for (const member of members) if (member.assignedNode !== node) addNeeds(needs, member, 1);
+  return hasCapacity(node, needs);
+}
+
 function isAllowed(resource: Resource, node: Node): boolean {
   const candidate = resource.allowedNodes.peek(node);
   if (candidate === undefined || !isAvailable(candidate)) return false;
   if (resource.assignedNode === node) return true;
+  if (!hasRoom(resource, node)) return false;
   for (let part: Resource | undefined = resource; part !== undefined; part = part.parent) {
     if (listOwnScores(part, node).some(score => score <= MINUS_INFINITY)) return false;
     if (part.parent?.kind === 'bundle' && part.kind === 'clone') break;

@@ -1,4 +1,5 @@
 import type { TargetCluster } from '../core/crm-language/recipes/definition.ts';
+import { countsMemory } from '../core/health/capacities.ts';
 import { findGatePlace } from '../core/health/gates.ts';
 import { getPrimitiveId, indexResources, listCompanions, listPrimitiveIds } from '../core/health/ties.ts';
 import { listPromotables } from '../core/health/weaknesses.ts';
@@ -42,6 +43,7 @@ function findPromotable(status: ClusterStatus, id: string): string | undefined {
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
   return {
     hasOneQuorum: hasOneQuorum(status),
+    countsMemory: countsMemory(status),
     listMountPoints: resource => listMountPoints(status, resource),
     canMoveAlone: resource => canMoveAlone(status, resource),
     findPromotable: resource => findPromotable(status, resource),

@@ -18,20 +18,29 @@ export const RESOURCE_VERBS = [
 export const NODE_VERBS = ['standby', 'online', 'maintenance', 'ready', 'fence', 'confirm'] as const;
 /** `suspend` is the standby of a ticket. */
 export const TICKET_VERBS = ['grant', 'revoke', 'suspend', 'activate'] as const;
-/** `remove` deletes a service with all its parts. */
-export const VERBS = [...RESOURCE_VERBS, 'remove', ...NODE_VERBS, ...TICKET_VERBS] as const;
+/** `remove` deletes a service with all its parts, and `scale` sets the number of its copies. `capacity` gives the nodes their capacities. */
+export const VERBS = [
+  ...RESOURCE_VERBS,
+  'remove',
+  'scale',
+  'capacity',
+  ...NODE_VERBS,
+  ...TICKET_VERBS,
+] as const;
 export type Verb = (typeof VERBS)[number];
 
 export interface Step {
   readonly verb: Verb;
-  /** Id of the resource or ticket, or name of the node. `delete` accepts any object. */
+  /** Id of the resource or ticket, or name of the node. `delete` accepts any object, and `capacity` only `memory`. */
   readonly subject: string;
-  /** The node for `move`, `ban`, `restart`, `cleanup` and `refresh`. */
+  /** The node for `move`, `ban`, `restart`, `cleanup`, `refresh` and `capacity`. */
   readonly node?: string | undefined;
   /** Restricts a `move` or `ban` to the primary of a promotable clone. */
   readonly role?: 'Promoted' | undefined;
   /** The lifetime for `move` and `ban`; 0: without an end. */
   readonly lifetimeMs?: number | undefined;
+  /** The number for `scale`. */
+  readonly copies?: number | undefined;
 }
 
 export const DEFAULT_LIFETIME_MS = 3_600_000;
@@ -72,10 +81,13 @@ const TICKET_OPTIONS = {
 } as const;
 
 /** The command of the shell with the same effect. */
-export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
+export function formatStep(step: Step): string {
+  const { verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS } = step;
   if (isTicketVerb(verb)) return `crm_ticket --ticket ${subject} ${TICKET_OPTIONS[verb]}`;
   if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
   if (verb === 'remove') return `crm service remove ${subject}`;
+  if (verb === 'scale') return `crm service scale ${subject} ${step.copies}`;
+  if (verb === 'capacity') return `crm cluster capacity${node === undefined ? '' : ` ${node}`}`;
   const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';
   const lifetime =
     (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;

@@ -35,6 +35,8 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ),
   ['configure', 'POST resources/res-Backup/delete'],
   ['configure', 'POST services/old/remove'],
+  ['configure', 'POST services/copies/scale?copies=2'],
+  ['configure', 'POST cluster/capacity'],
   ['configure', 'POST changes', { update: 'primitive a Dummy' }],
   ['configure', 'PATCH configuration', 'primitive b Dummy'],
   ['configure', 'PUT configuration', 'primitive c Dummy'],
@@ -56,7 +58,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
 ];
 
 const OBJECTS =
-  'alert mail /bin/mail to root\nprimitive old Dummy meta target-role=Stopped\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\nprimitive broken Dummy meta self-heal=true op monitor interval=10s\n';
+  'alert mail /bin/mail to root\nprimitive old Dummy meta target-role=Stopped\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\nprimitive broken Dummy meta self-heal=true op monitor interval=10s\nprimitive copy Dummy\nclone copies copy meta clone-max=1\nnode far:remote utilization memory=4096\n';
 
 const ROLE_ABILITIES = {
   view: '',

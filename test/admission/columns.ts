@@ -29,6 +29,7 @@ export const WITH_TOKEN = 'configure load replace {saved} --token 0';
 export const NARROW = {
   'assist template': 'configure assist template web mail',
   'assist weak-bond': 'configure assist weak-bond web mail',
+  'cluster capacity': 'cluster capacity',
   'configure acl_group': 'configure acl_group staff reader',
   'configure acl_target': 'configure acl_target anna reader',
   'configure alert': 'configure alert second /bin/true',
@@ -87,6 +88,7 @@ export const NARROW = {
   'resource utilization': 'resource utilization web set cpu 1',
   'script run': 'script run virtual-ip id=front ip=192.0.2.77',
   'service remove': 'service remove local',
+  'service scale': 'service scale copies 2',
   'service set': 'service set shop work_mem=8MB',
   'template apply':
     'configure template new front virtual-ip params ip=192.0.2.77\nconfigure template apply front',
@@ -94,6 +96,7 @@ export const NARROW = {
   'DELETE /alerts/{id}/recipients/{recipientId}': 'DELETE alerts/pager/recipients/pager-log',
   'DELETE /tokens/{name}': 'DELETE tokens/old',
   'PATCH /configuration': 'PATCH configuration location home web 5: a',
+  'POST /cluster/capacity': 'POST cluster/capacity',
   'POST /nodes/{name}/maintenance': 'POST nodes/a/maintenance',
   'POST /nodes/{name}/online': 'POST nodes/c/online',
   'POST /nodes/{name}/ready': 'POST nodes/c/ready',
@@ -110,6 +113,7 @@ export const NARROW = {
   'POST /resources/{id}/stop': 'POST resources/web/stop',
   'POST /resources/{id}/unmanage': 'POST resources/web/unmanage',
   'POST /services/{id}/remove': 'POST services/local/remove',
+  'POST /services/{id}/scale': 'POST services/copies/scale?copies=2',
   'POST /tokens': 'POST tokens {"name": "new", "role": "view", "expires": "2099-01-01T00:00:00Z"}',
 };
 

@@ -31,10 +31,11 @@ const TIED_UNIT = `${defineDisk('files')}; ${UNIT}; colocation tie inf: app file
 
 const ADVISED_STOP = '<op id="web-stop-advised-timeout-100s" name="stop" interval="0" timeout="100s"/>';
 
-const SERVICES = `node 3: c attributes standby=on maintenance=true
+const SERVICES = `node 3: c attributes standby=on maintenance=true utilization memory=4096
 ${define('web', 'params fake=one')}; ${define('mail')}; ${define('desk')}; group office desk
 ${define('hasty', 'meta target-role=Stopped is-managed=false op start timeout=1s trace_ra=1')}
 ${definePair('pair', 'ocf:pacemaker:Stateful')}; ${definePair('shop', 'ocf:pacemaker:PostgreSQL')}
+${define('copy')}; clone copies copy meta clone-max=1
 location cli-ban-mail-on-c mail -inf: c
 xml <alert id="pager" path="/bin/true"><recipient id="pager-log" value="/var/log/pager"/></alert>
 ${define('local', 'meta target-role=Stopped')}

@@ -76,6 +76,24 @@ curl -s --retry 5 --retry-connrefused http://10.77.0.180:8080/`,
   );
 }
 
+async function joinWithCapacity(hosts: Hosts): Promise<void> {
+  assert.match(await type(hosts, 'crm cluster capacity'), /node1: [1-9]\d+ of its \d+ MiB/);
+  await type(hosts, 'crm cluster join -y -i eth0 -c node1', 'node2');
+  assert.match(await type(hosts, 'crm node utilization node2 show memory'), /^[1-9]\d+$/m);
+}
+
+async function scaleCopies(hosts: Hosts): Promise<void> {
+  await type(hosts, 'crm --wait script run application id=portal unit=portal copies=1 memory=100M');
+  const first = await findActive(hosts);
+  const readRun = () => hosts.execute(first, 'systemctl show -p InvocationID portal');
+  const run = await readRun();
+
+  await type(hosts, 'crm --wait service scale portal 2');
+  assert.equal(await findActive(hosts), 'node1,node2');
+  assert.equal(await readRun(), run);
+  await type(hosts, 'crm service remove portal');
+}
+
 /** The clients' network is a pair of interfaces in each host. */
 const ADD_LINK = `ip link add public type veth peer name cable && ip link set public up && ip link set cable up &&
 ip address add 10.99.0.$(hostname | tr -d a-z)/24 dev public`;
@@ -122,10 +140,13 @@ testOnHosts(
     await hosts.allowSsh();
     await hosts.addSharedDisk();
     await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
-    await type(hosts, 'crm cluster init -y -i eth0 -N node2; crm_attribute -n load-threshold -v 10000%');
+    await type(hosts, 'crm cluster init -y -i eth0; crm_attribute -n load-threshold -v 10000%');
+    await context.test('a host that joins gets its capacity', () => joinWithCapacity(hosts));
     await new Cluster(hosts).enableFencing();
     await type(hosts, 'crm resource param power set pcmk_delay_max 2');
     await context.test('the commands of the guide', () => followGuide(hosts));
+
+    await context.test('a further copy restarts no other', () => scaleCopies(hosts));
 
     await hosts.executeOnAll(ADD_LINK);
     await type(

@@ -35,7 +35,7 @@ const REFUSALS: readonly Cause[] = [
     reason: 'a service that serves on all nodes has no node to leave',
     covers: ({ row, column, door }) =>
       servesEverywhere(row) && (column === 'switchover' || (column === 'move away' && door !== 'api')),
-    complaint: /^refused: .*(?:several nodes at once|active in 3 locations)/,
+    complaint: /^refused: .*(?:several nodes at once|active in [23] locations)/,
   },
   {
     reason: 'as in crmsh, a running resource is neither renamed nor deleted',
@@ -63,7 +63,10 @@ const AS_IN_CRMSH: readonly Cause[] = [
   {
     reason: 'a named member stops alone, so an address before it continues',
     covers: ({ row, column }) =>
-      column === 'stop the program' && row.shape === 'group' && row.parts.at(-1) === row.program,
+      column === 'stop the program' &&
+      row.shape === 'group' &&
+      row.address !== undefined &&
+      row.parts.at(-1) === row.program,
     complaint: /^the address is up without its program/,
   },
   {
@@ -99,7 +102,10 @@ const AS_IN_PACEMAKER: readonly Cause[] = [
   {
     reason: 'the move of a clone does not move its address',
     covers: ({ row, column, door }) =>
-      isPacemakerDoor(door) && /^move(?: away)?$/.test(column) && row.shape === 'clone',
+      isPacemakerDoor(door) &&
+      /^move(?: away)?$/.test(column) &&
+      row.shape === 'clone' &&
+      row.address !== undefined,
     complaint: /^it does not serve on the named node|^refused: .*active in 3 locations/,
   },
   {

@@ -64,6 +64,10 @@ const DRAIN = { crm: 'node drain HERE --watch 2s', api: 'nodes/HERE/drain' };
 const ONLINE = createNodeStep('online');
 const MAINTENANCE = inShell('resource maintenance svc on');
 const END_MAINTENANCE = inShell('resource maintenance svc off');
+const createScaling = (copies: number): Call => ({
+  crm: `service scale svc ${copies}`,
+  api: `services/svc/scale?copies=${copies}`,
+});
 const REMOVE = { crm: 'service remove svc', api: 'services/svc/remove' };
 const DELETE = { crm: 'configure delete svc', api: 'resources/svc/delete', pcs: 'resource delete svc' };
 const [RENAME, RENAME_BACK] = ['svc new', 'new svc'].map(ids => inShell(`configure rename ${ids}`));
@@ -127,6 +131,7 @@ const PLAIN: readonly Column[] = [
 const EDITS: readonly Column[] = [
   { name: 'rename', call: RENAME, inverse: [RENAME_BACK] },
   { name: 'stop, rename', before: [STOP], call: RENAME, effect: 'off', inverse: [RENAME_BACK, START] },
+  { name: 'scale', call: createScaling(3), inverse: [createScaling(2)] },
   { name: 'remove', call: REMOVE },
   { name: 'move, remove', before: [BAN], call: inShell(REMOVE.crm) },
   { name: 'delete', call: inShell(DELETE.crm) },

@@ -52,6 +52,9 @@ export const EFFECTS: Readonly<Record<string, (site: Site) => Complaint>> = {
     expect(site.listActions([site.row.program ?? site.row.address]).length > 1, 'no restart'),
   clean: site =>
     judgeUp(site) ?? expect(!formatXml(site.readCib()).includes('fail-count-svc'), 'a failure stays'),
+  scaled: site =>
+    expect(site.listServing().length === 3, 'it lacks the new copy') ??
+    expect(site.listActions(site.row.parts).length === 1, 'another copy was restarted'),
   gone: site => judgeOff(site) ?? expectNone(site.listDifferences(site.empty), 'left'),
   first: site => judgeUp(site) ?? expectNone(site.listDifferences(site.first), 'differs'),
   'hands-off': site => judgeSame(site) ?? judgeHandsOff(site),

@@ -41,6 +41,8 @@ const VALUES: Readonly<Record<string, Values>> = {
 
 const COMBINATIONS: Readonly<Record<string, readonly Addition[]>> = {
   'application+disk': [['application', { ...DISK, 'check-url': 'http://127.0.0.1/' }]],
+  worker: [['application', { ip: undefined }]],
+  copies: [['application', { ip: undefined, copies: '2' }]],
   'postgresql+gate': [['postgresql'], ['gate', { id: 'svc-gate', resource: 'svc' }]],
   'hand-made': [
     `primitive svc-ip ocf:heartbeat:IPaddr2 params ip=192.0.2.9 op monitor interval=10s

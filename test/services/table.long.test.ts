@@ -16,7 +16,8 @@ import { Site } from './site.ts';
 const IS_FULL = process.env.FULL_SWEEP === '1';
 
 /** An address that is the whole service has no program beside it. */
-function fitsRow({ name }: Column, { address, program }: Row): boolean {
+function fitsRow({ name }: Column, { address, program, name: rowName }: Row): boolean {
+  if (name === 'scale') return rowName === 'copies';
   if (name === 'stop the address') return address !== undefined && program !== undefined;
   return (
     !(name.includes('address') && address === undefined) &&

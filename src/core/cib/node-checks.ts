@@ -102,6 +102,8 @@ const NODE_CHECK = record(
     times: optional(NODE_TIMES),
     /** The addresses of its links of Corosync. Releases up to 0.7.0 store none. */
     addresses: optional(list(TEXT)),
+    /** The memory of the host. Earlier releases store none. */
+    memoryMiB: optional(COUNT),
     findings: list(FINDING),
     services: list(SERVICE),
   },

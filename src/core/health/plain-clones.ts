@@ -12,3 +12,7 @@ export function runsOnAllNodes({ nodes }: ClusterStatus, resource: ResourceStatu
   const clone = findPlainClone(resource);
   return clone !== undefined && clone.max >= nodes.filter(({ kind }) => kind === 'cluster').length;
 }
+
+/** The `clone-max` of a clone whose instances are all alike, as that of the recipe `application` with `copies`. */
+export const findDeclaredCopies = ({ clone, flags, meta }: ResourceStatus): number | undefined =>
+  flags.promotable || flags.unique || !meta.has('clone-max') ? undefined : clone?.max;

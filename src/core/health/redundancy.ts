@@ -2,6 +2,8 @@
 
 import { formatList } from '../base/text.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { readServiceNotes } from '../cib/service-notes.ts';
+import { mayBeUnit } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { getActiveNodes, getDisplayId, hasPart } from '../report/status/resource-properties.ts';
 import { isConnectionTest, listFailedTests } from '../scheduler/explain/connectivity.ts';
@@ -12,6 +14,8 @@ import { describeLostCarrier } from './carriers.ts';
 import { offerStep } from './corrections.ts';
 import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
+import { findDeclaredCopies } from './plain-clones.ts';
+import { hasCurrentNotes } from './probations.ts';
 import type { FinderContext, Finding } from './problems.ts';
 import { identifyReplica } from './weaknesses.ts';
 
@@ -44,6 +48,32 @@ export function findLostRedundancy(status: ClusterStatus, context: FinderContext
       ...describeLoss(missing, { node, subject: node.name, cause }),
       noWarning: 'requested',
       noAlert: 'requested',
+    };
+  });
+}
+
+/** The copies of a unit share the load, so a missing one counts whatever its cause. Without any copy, the service is down. */
+export function findMissingCopies(status: ClusterStatus, context: FinderContext): readonly Finding[] {
+  if (listUnreachable(status, context).length > 0 || status.options.stopAll) return [];
+
+  const changing = hasCurrentNotes(status) ? readServiceNotes(status.cib).changing : undefined;
+  return status.resources.flatMap((clone): Finding | readonly [] => {
+    const declared = findDeclaredCopies(clone);
+    if (declared === undefined || isStoppedOnPurpose(clone) || changing?.has(clone.id)) return [];
+    if (!hasPart(clone, ({ agent }) => agent !== undefined && mayBeUnit(agent))) return [];
+
+    const { length } = listServingInstances(clone);
+    if (length === 0 || length >= declared) return [];
+
+    // The reboot of a host sends no alert, and a host that stays off has its own.
+    const absent = status.nodes.filter(node => describeUnavailability(node) !== undefined);
+    return {
+      kind: 'missing-copies',
+      severity: 'attention',
+      subject: clone.id,
+      text: `${clone.id} has only ${length} of its ${declared} copies`,
+      details: `"crm_resource --why -r ${clone.id}" shows the reason.`,
+      noAlert: length + absent.length >= declared ? 'incident' : undefined,
     };
   });
 }

@@ -1,5 +1,6 @@
 /** Rows of `problem-table.ts`: settings that have no effect, or are easily forgotten. */
 
+import { findMissingCapacities } from './capacities.ts';
 import { findFencingSettings, findForgottenSettings } from './cluster-settings.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findIneffectiveOptions } from './ineffective-options.ts';
@@ -13,6 +14,14 @@ export const SETTING_KINDS = {
     meaning:
       'A declared value can never work, whichever tool has written it. An option such as `check-url` is not valid, or is set on a group. Or `same-files` has commas, a wildcard, a relative path, or a path that the active node lacks.',
     page: 'operating/health.md#a-value-that-can-never-work',
+    warns: 'yes',
+    alerts: { no: 'configuration' },
+  },
+  'no-capacity': {
+    finders: [findMissingCapacities],
+    severities: ['attention'],
+    meaning: 'A node has no capacity `memory`, so it takes no service that needs some.',
+    page: 'operating/own-application.md#keep-a-host-from-running-out-of-memory',
     warns: 'yes',
     alerts: { no: 'configuration' },
   },

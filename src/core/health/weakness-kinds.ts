@@ -10,7 +10,7 @@ import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './
 import { findExpiringCertificates } from './node-problems.ts';
 import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
 import { findRedisProblems } from './redis.ts';
-import { findLostCarriers, findLostGateways, findLostRedundancy } from './redundancy.ts';
+import { findLostCarriers, findLostGateways, findLostRedundancy, findMissingCopies } from './redundancy.ts';
 import { findRollFailures } from './roll-failures.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalledMessages, listAllNodes } from './stalled-messages.ts';
@@ -203,6 +203,19 @@ export const WEAKNESS_KINDS = {
       afterSeconds: 30,
       only: 'a replica that stays stopped after a failure',
       listUnknown: listUnmonitoredSubjects,
+    },
+  },
+  'missing-copies': {
+    finders: [findMissingCopies],
+    isSideEffect: true,
+    severities: ['attention'],
+    meaning: 'An application has fewer copies than `copies=`, or a clone of a unit than its `clone-max`.',
+    page: 'operating/own-application.md#run-several-copies',
+    warns: 'yes',
+    alerts: {
+      afterSeconds: 120,
+      only: 'a lack that no offline node and no standby explains',
+      listUnknown: listIdleSubjects,
     },
   },
   'lost-connection': {

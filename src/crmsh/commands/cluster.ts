@@ -121,6 +121,20 @@ The cluster restarts on all nodes. Meanwhile it is in maintenance mode, and its 
       },
       complete: () => ['fast', 'default'],
     },
+    capacity: {
+      usage: '[NODE]',
+      summary: 'take the capacity for memory= from the hosts, and let the cluster count it',
+      hasPlan: true,
+      disturbsProcedures: true,
+      help: `Each node without the utilization "memory" gets the MiB of its host, less a reserve of a tenth and at least 512 MiB.
+A capacity that is set already stays. Unless the cluster has a placement-strategy, it gets "utilization".
+The memory comes from the check of each host, which the command requests where it is missing.
+"crm cluster join" does the same for a new host, and "crm node utilization" changes a capacity.`,
+      run: async (session, { words: [, node, other] }) =>
+        other === undefined
+          ? (await import('../setup/capacities.ts')).setCapacities(session, { node })
+          : session.error('usage: capacity [NODE]'),
+    },
     adopt: {
       usage: '[-y] PACKAGE …',
       summary: 'replace the cluster manager on all nodes without stopping a service',

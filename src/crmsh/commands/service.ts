@@ -60,6 +60,18 @@ With the id of a watch or a gate, it removes only that, and the rules that follo
           : (await import('./remove-service.ts')).removeService(session, id),
       complete: completeService,
     },
+    scale: {
+      usage: 'SERVICE NUMBER',
+      summary: 'change the number of copies of an application, without a restart of the others',
+      effect: 'scaled',
+      hasPlan: true,
+      disturbsProcedures: true,
+      help: `For the recipe application with copies=, and for any clone with clone-max and without a primary.
+If a file sets the number, the next "crm apply" resets it.`,
+      run: async (session, { words: [, ...words] }) =>
+        (await import('./scale-service.ts')).scaleService(session, words),
+      complete: completeService,
+    },
     set: {
       usage: 'SERVICE NAME=VALUE …',
       summary: 'change settings of a replicated PostgreSQL on all nodes, without a restart of its primary',

@@ -14,6 +14,7 @@ export interface InputLine {
  * - `there`, `vacated`: it serves on the named node; it serves, and no part is on that node
  * - `same`, `hands-off`: no part is started or stopped; nor does the cluster react to a crash
  * - `restarted`, `clean`, `gone`: its program has restarted; it serves, and has no failure; the configuration has none of its objects
+ * - `scaled`: it has another number of copies, and no remaining copy was restarted
  * - `on-hosts`: the command acts on the hosts themselves, and has tests of its own
  * - `none`: the command reads, or sets a value of exactly the named object
  */
@@ -28,6 +29,7 @@ export type Effect =
   | 'restarted'
   | 'clean'
   | 'gone'
+  | 'scaled'
   | 'on-hosts'
   | 'none';
 

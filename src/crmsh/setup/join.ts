@@ -15,8 +15,10 @@ import { formatDocument, parseDocument, type Section } from '../../core/corosync
 import { adjustPings } from '../../core/corosync/pings.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { deleteShortConsensus } from '../../core/corosync/timing.ts';
+import { countsMemory } from '../../core/health/capacities.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { type InterfaceAddress, isInNetwork } from '../../observation/addresses.ts';
+import { listNodesWithoutCapacity } from '../../planning/capacities.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
 import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import {
@@ -45,6 +47,7 @@ import {
   isConfigured,
   printOnlineNodes,
 } from './candidates.ts';
+import { setCapacities } from './capacities.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
 import {
   findEntry,
@@ -99,7 +102,11 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
     session.info(`${own.name} is a node of this cluster already`);
     const decide = (now: Situation) => awaitJoin(now, own);
     const setup = { command: formatCommand(own), first: facts, decide };
-    return reportJoin(session, await withRunContext(session, context => runSetup(session, context, setup)));
+    return finishJoin(
+      session,
+      own,
+      await withRunContext(session, context => runSetup(session, context, setup)),
+    );
   }
 
   const gap = options.isForced ? undefined : findFencingGap(facts, own.name);
@@ -163,11 +170,19 @@ function awaitMember(
   return withRunContext(session, context => runSetup(session, context, setup));
 }
 
-function reportJoin(session: Session, facts: Facts | undefined): boolean {
+async function finishJoin(session: Session, own: CandidateHost, facts: Facts | undefined): Promise<boolean> {
   if (facts === undefined) return false;
   printOnlineNodes(session, facts);
   const unvoted = listUnvoted(facts.hosts);
   if (unvoted.length > 0) session.warn(describeUnvoted(unvoted));
+
+  // Without a capacity, the node would take no service with `memory`. It is a member even if this fails.
+  const needsCapacity =
+    facts.status !== undefined &&
+    countsMemory(facts.status) &&
+    listNodesWithoutCapacity(facts.status, own.name).length > 0;
+  if (needsCapacity && !(await setCapacities(session, { node: own.name, isConfirmed: true })))
+    session.warn(`${own.name} has joined, but has no capacity for memory`);
   return true;
 }
 
@@ -266,7 +281,7 @@ async function addOwnNode(
     decide: now => decideJoin(now, goal),
     giveBack: (now, taken) => giveJoinBack(now, taken, goal),
   });
-  return reportJoin(session, last);
+  return finishJoin(session, own, last);
 }
 
 interface AddressChoice {

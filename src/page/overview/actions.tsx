@@ -10,7 +10,7 @@ import { backend, live, NoAnswerError, notice, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select, useSelection } from '../data/selection.ts';
 import { Command } from '../parts/command.tsx';
-import { Button, Choice, Pending } from '../parts/controls.tsx';
+import { Button, Choice, Field, Pending } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { useAbility } from '../parts/permitted.tsx';
@@ -33,6 +33,8 @@ const TITLES: Readonly<Record<Verb, string>> = {
   retry: 'Try now',
   delete: 'Delete',
   remove: 'Delete',
+  scale: 'Copies',
+  capacity: 'Set capacities',
   standby: 'Standby',
   online: 'End standby',
   maintenance: 'Maintenance',
@@ -87,6 +89,7 @@ export function startStep(step: Step, further: readonly Step[] = []): void {
   else if (DANGERS[verb] !== undefined) dialogStore.set(<DangerDialog {...step} />);
   else if ((verb === 'move' || verb === 'ban') && node === undefined)
     dialogStore.set(<MoveDialog {...step} />);
+  else if (verb === 'scale') dialogStore.set(<ScaleDialog {...step} />);
   else propose({ steps: [step, ...further] });
 }
 
@@ -139,6 +142,25 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
     </Dialog>
   );
 }
+
+const ScaleDialog = ({ subject, copies }: Step): ReactNode => (
+  <Dialog
+    title={`Copies of ${subject}`}
+    manual="operating/own-application.md#run-several-copies"
+    action="Show the plan"
+    onSubmit={({ number }) => propose({ steps: [{ verb: 'scale', subject, copies: Number(number) }] })}
+  >
+    <Field
+      name="number"
+      label="Copies"
+      hint="The other copies are not restarted."
+      type="number"
+      min={1}
+      required
+      defaultValue={copies}
+    />
+  </Dialog>
+);
 
 /** Without an answer the dialog closes, too: a second press could reset the node again. */
 async function commitDanger(step: Step): Promise<void> {

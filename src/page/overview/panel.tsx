@@ -167,6 +167,7 @@ function ResourceActions({ id, kind, state, remark, cells, hasUnit, copyNode }: 
       <LogButton resource={stripInstanceNumber(id)} />
       {maySwitch && <ProcedureButton kind="switchover" resource={stripInstanceNumber(id)} />}
       {usual.map(toButton)}
+      {serviceSteps?.scale && <StepButton {...serviceSteps.scale} />}
       {copyNode !== undefined && <StepButton verb="restart" subject={id} node={copyNode} />}
       {hasUnit && <ReloadButton resource={stripInstanceNumber(id)} />}
       <Permitted to="configure">
@@ -227,6 +228,11 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
       </ul>
       <Pairs title="Attributes" pairs={answer?.attributes ?? []} />
       <Pairs title="Capacity" pairs={answer?.utilization ?? []} />
+      {answer?.isHost && !answer.utilization.some(([key]) => key === 'memory') && (
+        <div className="actions">
+          <StepButton verb="capacity" subject="memory" />
+        </div>
+      )}
     </Frame>
   );
 }

@@ -9,6 +9,7 @@ import { type ChangeProblem, createWrite } from '../change.ts';
 import { listDeletedResources, planStops, selectActive } from '../deletion-stops.ts';
 import { createEmptyPlan } from '../empty-plan.ts';
 import { type JudgedPlan, judgePlan, type PlanOptions } from '../plan.ts';
+import { listLostValues } from './lost-values.ts';
 import { mergeFile } from './merge-file.ts';
 import type { DeclaredFile } from './read-file.ts';
 
@@ -30,7 +31,7 @@ export function planApplication(
   file: DeclaredFile,
   options: PlanOptions = {},
 ): Application & { readonly cib: XmlElement } {
-  const { cib, kept, ignored, notes, setUps, ...merged } = mergeFile(input.cib, file);
+  const { cib, kept, ignored, notes, setUps, replaced, ...merged } = mergeFile(input.cib, file);
   const problems = [...merged.problems, ...listUnstoppable(input, cib)];
   const { plan, findings, primaries }: JudgedPlan =
     problems.length > 0
@@ -43,7 +44,10 @@ export function planApplication(
     kept,
     notes,
     setUps,
-    findings,
+    findings: [
+      ...(problems.length > 0 ? [] : listLostValues(replaced, { before: input.cib, after: cib })),
+      ...findings,
+    ],
     primaries,
     plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
     write: createWrite(input.cib, cib),

@@ -21,10 +21,12 @@ import type { TargetCluster, Template } from '../../core/crm-language/recipes/de
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import { TERMINAL_RECIPES } from '../../core/crm-language/recipes/terminal-recipes.ts';
 import { listReferences } from '../../core/crm-language/references.ts';
+import { countsMemory } from '../../core/health/capacities.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { describeTargetCluster } from '../recipe-cluster.ts';
 import { createStatementExcess, MAX_FILE_STATEMENTS } from './file-size.ts';
+import type { ReplacedObject } from './lost-values.ts';
 import {
   formatRunCommand,
   identifyLine,
@@ -41,6 +43,7 @@ export interface ExpandedFile {
   readonly statements: readonly ParsedStatement[];
   readonly problems: readonly SyntaxProblem[];
   readonly recipes: RecipeRecord;
+  readonly replaced: readonly ReplacedObject[];
   /** The conditions and notes of the lines that are new. */
   readonly notes: readonly string[];
   /** The commands that set up the databases of the file which the hosts do not have yet. */
@@ -61,6 +64,7 @@ interface Expansion {
   readonly text: string;
   /** Without those that the file replaces. */
   readonly statements: readonly ParsedStatement[];
+  readonly replaced: readonly XmlElement[];
   readonly notes: readonly string[];
   readonly isRecorded: boolean;
   readonly needsSetUp: boolean;
@@ -70,6 +74,7 @@ const NOTHING: ExpandedFile = {
   statements: [],
   problems: [],
   recipes: new Map(),
+  replaced: [],
   notes: [],
   setUps: [],
   postponedIds: new Set(),
@@ -100,7 +105,7 @@ export function expandRecipes(cib: XmlElement, { lines, statements, isOffline }:
   const needsCluster = ({ isRecorded, recipe }: Expansion): boolean =>
     !isRecorded && recipe.template.derive !== undefined;
   const cluster = sketches.some(needsCluster)
-    ? describeCluster(cib, joinStatements(statements, sketches))
+    ? describeCluster(cib, { statements: joinStatements(statements, sketches), isOffline })
     : undefined;
   const expansions = sketches.flatMap(sketch =>
     needsCluster(sketch) ? keepValid(expand(sketch.recipe, cluster)) : sketch,
@@ -119,6 +124,9 @@ export function expandRecipes(cib: XmlElement, { lines, statements, isOffline }:
     statements: due,
     problems,
     recipes: new Map(applied.map(({ recipe, text }) => [identifyLine(recipe), withoutSecrets(text, recipe)])),
+    replaced: applied.flatMap(({ recipe, replaced, isRecorded }) =>
+      replaced.map(element => ({ recipe, element, isRecorded })),
+    ),
     notes: formatNotes(applied),
     setUps: missing.map(({ recipe }) => formatRunCommand(recipe)),
     postponedIds: new Set(postponed.flatMap(({ element }) => idOf(element) ?? [])),
@@ -181,10 +189,12 @@ function createExpander(cib: XmlElement, written: readonly ParsedStatement[]) {
     const [problem] = parsed.problems;
     if (problem !== undefined) return { ...problem, line };
 
-    const statements = parsed.statements.flatMap(({ element }) =>
-      writtenIds.has(idOf(element)) ? [] : { element, line },
+    const { replaced = [], kept = [] } = Object.groupBy(
+      parsed.statements.map(({ element }) => element),
+      element => (writtenIds.has(idOf(element)) ? 'replaced' : 'kept'),
     );
-    return { ...filled, recipe, statements, isRecorded: recorded !== undefined };
+    const statements = kept.map(element => ({ element, line }));
+    return { ...filled, recipe, statements, replaced, isRecorded: recorded !== undefined };
   };
 }
 
@@ -241,14 +251,21 @@ function fillDatabase(
 }
 
 /** The cluster with the objects of this file in the place of those of the last one. */
-function describeCluster(cib: XmlElement, statements: readonly ParsedStatement[]): TargetCluster {
+function describeCluster(
+  cib: XmlElement,
+  { statements, isOffline }: Omit<FileParts, 'lines'>,
+): TargetCluster {
   const [table, record] = [new ObjectTable(cib), readApplyRecord(cib)];
   table.deleteAll(object => object.kind !== 'node' && record.has(getObjectKey(object)));
   // The reader of the file reports the errors of its statements.
   applyToTable(table, statements, { method: 'edit', isModern: hasModernSchema(cib) });
 
   // No fact for a recipe depends on the time.
-  return describeTargetCluster(readClusterStatus({ cib: table.toCib(), now: instant(0) }));
+  const readStatus = (document: XmlElement) => readClusterStatus({ cib: document, now: instant(0) });
+  const cluster = describeTargetCluster(readStatus(table.toCib()));
+
+  // `apply` keeps the capacities and the option that `crm cluster capacity` has set, also where the file has a `property`.
+  return { ...cluster, countsMemory: isOffline || cluster.countsMemory || countsMemory(readStatus(cib)) };
 }
 
 /** The numbers of the lines that define a missing database, or refer to an object of such a line. */

@@ -47,7 +47,7 @@ import { type Declaration, type DeclaredFile, readDeclaration } from './read-fil
 import { type ApplyRecord, readApplyRecord, withApplyRecord } from './record.ts';
 import { isStoredSecret, keepStoredSecrets } from './stored-secrets.ts';
 
-interface MergedFile extends Pick<Declaration, 'notes' | 'setUps'> {
+interface MergedFile extends Pick<Declaration, 'notes' | 'setUps' | 'replaced'> {
   /** With the new record. With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
@@ -72,6 +72,7 @@ const refuseFile = (cib: XmlElement, problems: readonly ChangeProblem[]): Merged
   ignored: [],
   notes: [],
   setUps: [],
+  replaced: [],
 });
 
 export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
@@ -110,6 +111,7 @@ export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
     ignored,
     notes: file.notes,
     setUps: file.setUps,
+    replaced: file.replaced,
   };
 }
 

@@ -29,6 +29,10 @@ interface Operation {
 
 const REQUESTS = Number(process.env.WEB_REQUESTS ?? 600);
 const REQUESTS_PER_CLUSTER = 200;
+const OBJECTS = `alert mail /bin/mail
+primitive copy Dummy
+clone copies copy meta clone-max=1
+node far:remote utilization memory=4096`;
 const NAMES = [
   'res-Mail',
   'grp-Www',
@@ -36,6 +40,7 @@ const NAMES = [
   'res-Ping',
   'fence-pdu',
   'mail',
+  'copies',
   'trug',
   'hamper',
   'ocf:test:Echo',
@@ -104,7 +109,7 @@ async function sendRequest(
 
 test('each reply to a random request has a described status, type and schema', async context => {
   const random = new Random(1);
-  const start = () => startServer(context, startCluster('alert mail /bin/mail'));
+  const start = () => startServer(context, startCluster(OBJECTS));
   let server = await start();
   const { paths, components } = (await server.call('GET openapi.json')).body;
   const operations = Object.entries<Record<string, Operation>>(paths)

@@ -9,6 +9,7 @@ import { SERVICE_STATES } from '../../core/health/service-states.ts';
 import { ENTRY_KINDS, ENTRY_OUTCOMES } from '../../planning/history-entries.ts';
 import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
+import { MAX_COPIES } from '../../planning/scaling.ts';
 import { VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
@@ -130,12 +131,15 @@ export const LIFETIME = z
 
 export const ROLE = z.enum(['Promoted']).optional().describe('Move or ban only the primary');
 
+export const COPIES = z.int().min(1).max(MAX_COPIES).describe('The number of copies, for scale');
+
 const STEP = z.strictObject({
   verb: z.enum(VERBS),
   subject: NAME,
   node: NAME.optional(),
   role: ROLE,
   lifetimeMs: LIFETIME.optional(),
+  copies: COPIES.optional(),
 });
 
 export const CHANGE = z.strictObject({

@@ -29,3 +29,23 @@ test('the API lists the services, and removes one once no other needs it', async
   assert.deepEqual(await list(), []);
   assert.doesNotMatch((await call('GET configuration')).body, /primitive|colocation|order/);
 });
+
+test('the API plans and changes the number of copies', async context => {
+  const simulation = new SteeredCluster(
+    1,
+    createCib(`${CONFIGURATION}\nprimitive copy Dummy\nclone copies copy meta clone-max=1`),
+  );
+  simulation.run(60_000);
+  const { call, settle } = await startServer(context, simulation);
+  const countNodes = async () =>
+    (await call('GET services')).body.services.find(({ id }) => id === 'copies').nodes.length;
+
+  assert.equal((await call('POST services/copies/scale?copies=0')).status, 400);
+  assert.equal((await call('POST services/job/scale?copies=2')).status, 422);
+  assert.equal((await call('POST services/copies/scale?copies=2&plan')).body.isCommitted, false);
+  assert.equal(await countNodes(), 1);
+
+  assert.equal((await call('POST services/copies/scale?copies=2')).status, 200);
+  await settle();
+  assert.equal(await countNodes(), 2);
+});

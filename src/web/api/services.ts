@@ -1,12 +1,13 @@
-/** `crm service list` and `remove`. */
+/** The commands of `crm service`, and the capacities that the services need. */
 
 import { z } from 'zod';
+import { MEMORY } from '../../core/health/capacities.ts';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
 import { RUN_RESULTS } from '../../core/model/jobs.ts';
 import { readPlanningCib } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { defineRoute } from './route.ts';
-import { COMMIT, COMMIT_OPTIONS, NAME, NAMES } from './schemas.ts';
+import { COMMIT, COMMIT_OPTIONS, COPIES, NAME, NAMES } from './schemas.ts';
 
 const JOB = z.strictObject({
   resource: z.string(),
@@ -56,5 +57,24 @@ export const SERVICE_ROUTES = [
     reply: COMMIT,
     handle: (caller, { id, ...options }) =>
       commitChange(caller, { steps: [{ verb: 'remove', subject: id }] }, options),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/services/:id/scale',
+    summary: 'Change the number of copies of an application, without a restart of the others',
+    parameters: COMMIT_OPTIONS.extend({ id: NAME, copies: z.coerce.number().pipe(COPIES) }),
+    reply: COMMIT,
+    handle: (caller, { id, copies, ...options }) =>
+      commitChange(caller, { steps: [{ verb: 'scale', subject: id, copies }] }, options),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/cluster/capacity',
+    summary:
+      'Give each node without one the capacity for memory, by the last check of its host, and count it',
+    parameters: COMMIT_OPTIONS.extend({ node: NAME.optional() }),
+    reply: COMMIT,
+    handle: (caller, { node, ...options }) =>
+      commitChange(caller, { steps: [{ verb: 'capacity', subject: MEMORY, node }] }, options),
   }),
 ];

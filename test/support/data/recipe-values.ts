@@ -18,8 +18,8 @@ export const createRequiredValues = (template: Template): Record<string, string>
     ),
   );
 
-/** Values for all parameters, with which the recipe is not refused: a service with a disk may not heal itself. */
-export const createSafeValues = (template: Template): Record<string, string> => ({
-  ...createExampleValues(template),
-  ...('self-heal' in template.parameters && { 'self-heal': 'false' }),
-});
+/** Values with which the recipe is not refused: a service with a disk may not heal itself, and `memory` needs capacities. */
+export function createSafeValues(template: Template): Record<string, string> {
+  const { memory: _, ...values } = createExampleValues(template);
+  return { ...values, ...('self-heal' in values && { 'self-heal': 'false' }) };
+}

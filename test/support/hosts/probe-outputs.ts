@@ -36,6 +36,7 @@ export const NEW_HOST: ProbeOutputs = {
   usedPercent: '10%',
   account: '',
   hasTimer: '',
+  memoryKiB: '',
   isInstalling: '',
   refusal: '',
   loadedValues: '',

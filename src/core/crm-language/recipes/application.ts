@@ -1,6 +1,7 @@
 /** The recipe for a systemd unit that runs on one node, or as several copies. */
+import { type Failure, failWith } from '../../base/failure.ts';
 import { check, type InherentCondition } from './conditions.ts';
-import { optional, type Recipe, required } from './definition.ts';
+import { type Derivation, optional, type Recipe, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
 import {
   ADDRESS,
@@ -14,7 +15,7 @@ import {
 } from './shared-parts.ts';
 
 /** The unit has no `self-heal` by default: only its owner can judge whether a start harms a repair of its data. */
-const UNIT = `primitive {id}-unit systemd:{unit} params {variables} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} storage={storage} \\
+const UNIT = `primitive {id}-unit systemd:{unit} params {variables} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} storage={storage} utilization memory={memory} \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=30s`;
 
 /** A unit alone is in a group, too. So the service keeps its id, and its unit keeps running, when it gets an address later. */
@@ -39,6 +40,16 @@ const COPIES: types.ParameterType = {
   example: '2',
   imply: () => ({ 'self-heal': 'true', storage: 'external' }),
 };
+
+function derive(
+  values: ReadonlyMap<string, string>,
+  cluster: TargetCluster | undefined,
+): Derivation | Failure {
+  if (!values.has('memory') || cluster?.countsMemory !== false) return { values: {} };
+  return failWith(
+    'application cannot use memory yet, because the cluster does not count the memory of its hosts; run "crm cluster capacity" once',
+  );
+}
 
 const NO_HEALING_WITH_DATA: InherentCondition = {
   text: 'Leave self-heal out if the application has data of its own, because the cluster could start it while you repair them.',
@@ -88,6 +99,11 @@ export const APPLICATION: Recipe = {
         device: 'only one host can mount a disk',
       },
     },
+    memory: optional(
+      types.MEMORY,
+      'Memory',
+      'memory that it needs, such as 2G; it limits no process, but it starts only on a host with that much room',
+    ),
     ...DISK,
     storage: optional(
       types.EXTERNAL_STORAGE,
@@ -134,5 +150,6 @@ export const APPLICATION: Recipe = {
     ifYes: 'It has no data of its own. Only its address moves, to a host on which it serves.',
   },
   takesVariables: true,
+  derive,
   text: formatApplication,
 };

@@ -9,6 +9,8 @@ import type { TemplateParameter } from './values.ts';
 export interface TargetCluster {
   /** Whether at most one side of a broken network has quorum. */
   readonly hasOneQuorum: boolean;
+  /** Whether the scheduler compares the utilization `memory` of a resource with the capacities of the nodes. */
+  readonly countsMemory: boolean;
   /** The folders that a resource mounts. Nothing if its agent can provide any folder. */
   readonly listMountPoints: (resource: string) => readonly string[] | undefined;
   /** Whether a resource is in no clone or bundle, and follows no primary. */

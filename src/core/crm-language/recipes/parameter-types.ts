@@ -1,4 +1,5 @@
 /** The types of the parameters of recipes. Each converts the ordinary spellings to the one that the agent needs. */
+import { lookUp } from '../../base/table.ts';
 import { checkDuration } from '../../cib/validate/values.ts';
 import { parseBoolean } from '../../model/boolean.ts';
 import { isAddress, isHost, parseNetmask, splitPrefix } from '../../model/ip-addresses.ts';
@@ -238,4 +239,21 @@ export const CHECK_DURATION: ParameterType = {
   expected: 'a duration',
   example: '2min',
   read: text => keepIf((checkDuration(text) ?? findCheckMistake('check-restart', text)) === undefined, text),
+};
+
+/** Units of 1024, as in the settings of systemd. */
+const MEBIBYTES: Readonly<Record<string, number>> = { m: 1, g: 1024, t: 1024 ** 2 };
+
+/** The scheduler's capacities have 32 bits. */
+const MAX_MEBIBYTES = 2 ** 31 - 1;
+
+/** Converts to MiB, and rounds up. */
+export const MEMORY: ParameterType = {
+  expected: 'a number of MiB, or a size with M, G or T',
+  example: '2G',
+  read: text => {
+    const [, number, unit = 'm'] = /^(\d+(?:\.\d+)?) ?(?:([mgt])(?:i?b)?)?$/i.exec(text) ?? [];
+    const amount = Math.ceil(Number(number) * (lookUp(MEBIBYTES, unit.toLowerCase()) ?? 0));
+    return keepIf(amount > 0 && amount <= MAX_MEBIBYTES, String(amount));
+  },
 };

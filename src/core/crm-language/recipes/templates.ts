@@ -269,8 +269,8 @@ const dropPartsWithoutValue = (text: string, values: ReadonlyMap<string, string>
   text
     .replace(/ ?[\w-]+=\{([\w-]+)\}/g, (word, key: string) => (values.has(key) ? word : ''))
     .replace(/\n.*/g, line => (listPlaceholders(line).every(key => values.has(key)) ? line : ''))
-    // Without any value, `params` would have no meaning.
-    .replace(/ params(?= \\\n| op | meta )/g, '');
+    // Without any value, these keywords would have no meaning.
+    .replace(/ (?:params|utilization)(?= \\\n| op | meta )/g, '');
 
 const insertValues = (text: string, values: ReadonlyMap<string, string>): string =>
   text.replace(/(=?)\{([\w-]+)\}/g, (_, sign: string, key: string) => {

@@ -28,6 +28,9 @@ for (const [recipe, written, stored = written] of [
   ['virtual-ip', { nic: 'eth0.10@eth0' }, { nic: 'eth0.10' }],
   ['virtual-ip', { nic: 'eth0:shop' }],
   ['application', { unit: 'systemd:shop@1.service' }, { unit: 'shop@1.service' }],
+  ['application', { memory: '1.5G' }, { memory: '1536' }],
+  ['application', { memory: '300 MiB' }, { memory: '300' }],
+  ['application', { memory: '300' }],
   ['application', { 'self-heal': 'No' }, { 'self-heal': 'false' }],
   ['application', { 'same-files': '/etc/a,b, /opt/c  /d' }, { 'same-files': '/etc/a,b /opt/c /d' }],
   [
@@ -71,6 +74,7 @@ for (const [recipe, key, texts, others] of [
   ['nginx', 'configfile', ['nginx.conf', '~/nginx.conf']],
   ['virtual-ip', 'nic', ['eth0 eth1', 'eth0,eth1', '/dev/eth0']],
   ['application', 'unit', ['my shop', './shop.service']],
+  ['application', 'memory', ['0', '-1G', '2K', '50%', '2147483648']],
   ['application', 'self-heal', ['maybe']],
   ['application', 'check-restart', ['true', '1m30s', '-5s']],
   ['application', 'same-files', ['etc/shop', '/etc/shop shop.conf']],

@@ -4,7 +4,7 @@ import type { RecipeParameter } from '../../../core/crm-language/recipes/definit
 import { BOOLEAN } from '../../../core/crm-language/recipes/parameter-types.ts';
 import { draftStore } from '../../data/draft.ts';
 import { usePlanner } from '../../data/queries.ts';
-import { Field } from '../../parts/controls.tsx';
+import { Button, Field } from '../../parts/controls.tsx';
 import { type Entries, getRecipe, isRequired, readForm, type ServiceForm } from './form.ts';
 
 interface EntriesProps {
@@ -54,11 +54,36 @@ export function Fields({
           <details open={(showsMistakes && others.some(([key]) => form.mistakes.has(key))) || undefined}>
             <summary>More settings</summary>
             {others.map(toField)}
+            {form.recipe.takesVariables && <NewVariable entries={entries} onChange={onChange} />}
           </details>
         )}
       </div>
       <Preview {...form} />
     </div>
+  );
+}
+
+/** Adds a field for the value. A variable whose field stays empty is left out. */
+function NewVariable({ entries, onChange }: EntriesProps): ReactNode {
+  const [name, setName] = useState('');
+  const add = (): void => {
+    const key = `env-${name.trim()}`;
+    onChange({ ...entries, typed: { ...entries.typed, [key]: entries.typed[key] ?? '' } });
+    setName('');
+  };
+  return (
+    <>
+      <Field
+        label="New variable"
+        hint="name of a variable for the unit, such as DB_PASSWORD (env-NAME)"
+        autoCapitalize="none"
+        value={name}
+        onChange={({ target }) => setName(target.value)}
+      />
+      <Button disabled={name.trim() === ''} onClick={add}>
+        Add the variable
+      </Button>
+    </>
   );
 }
 

@@ -73,6 +73,12 @@ test('the note about a value that is left out names its field, and no command', 
       assert.equal(noteInForm === undefined, noteWithoutValue === undefined, key);
 });
 
+test('a variable has a field, keeps its blanks, and is left out while it is empty', () => {
+  const { fields, values } = readApplication({ unit: 'shop', 'env-A': ' b ', 'env-C': '' });
+  assert.equal(fields['env-C'].label, 'Variable C');
+  assert.deepEqual(values, { id: 'shop', unit: 'shop', 'env-A': ' b ' });
+});
+
 test('copies need no note about a retry, and are a mistake beside an address', () => {
   const form = readApplication({ unit: 'shop', copies: '2' });
   assert.deepEqual([...form.mistakes], []);

@@ -3,9 +3,10 @@ import { expectDefined } from '../../../core/base/assert.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import { listInherent } from '../../../core/crm-language/recipes/conditions.ts';
 import type { Recipe, RecipeParameter } from '../../../core/crm-language/recipes/definition.ts';
-import { ID, type Values } from '../../../core/crm-language/recipes/parameter-types.ts';
+import { ID, TEXT, type Values } from '../../../core/crm-language/recipes/parameter-types.ts';
 import { listNotesWithoutValue, TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
 import { readPartialValues } from '../../../core/crm-language/recipes/values.ts';
+import { isVariableKey, splitVariables } from '../../../core/crm-language/recipes/variables.ts';
 
 /** The user's choices and input. */
 export interface Entries {
@@ -38,6 +39,11 @@ const NAME_FIELD: RecipeParameter = {
   isUsual: true,
 };
 
+const createVariableField = (key: string): readonly [string, RecipeParameter] => [
+  key,
+  { type: TEXT, label: key.replace('env-', 'Variable '), help: 'its value for the unit', isOptional: true },
+];
+
 export const getRecipe = (name: string): Recipe => expectDefined(lookUp(TEMPLATES, name), `recipe ${name}`);
 
 /** The recipes with an entry in the list of kinds. */
@@ -52,11 +58,12 @@ export const isRequired = ({ isOptional, default: preset }: RecipeParameter): bo
 export function readForm({ kind, isAlternative, typed }: Entries): ServiceForm {
   const name = (isAlternative ? getRecipe(kind).alternative?.recipe : undefined) ?? kind;
   const recipe = getRecipe(name);
-  const fields = { ...recipe.parameters, id: NAME_FIELD };
+  const variables = [...splitVariables(recipe, typed).variables.keys()].map(createVariableField);
+  const fields = { ...recipe.parameters, ...Object.fromEntries(variables), id: NAME_FIELD };
 
   const given = Object.fromEntries(
     Object.entries(typed)
-      .map(([key, text]) => [key, text.trim()] as const)
+      .map(([key, text]) => [key, isVariableKey(key) ? text : text.trim()] as const)
       .filter(([key, text]) => Object.hasOwn(fields, key) && text !== ''),
   );
   const values = { id: proposeId(recipe, given) ?? name, ...given };
