@@ -23,8 +23,13 @@ const listMisses = (site: DeploySite): readonly string[] => [
     release === site.shipped ? [] : `${node} has the old release`,
   ),
   ...(site.running.get(site.holder ?? '') === site.shipped ? [] : ['the clients lack the new release']),
+  ...(site.running.values().every(release => release === site.shipped) ? [] : ['a copy has the old release']),
   ...(site.readConfiguration().includes('cli-deploy') ? ['its objects stay'] : []),
 ];
+
+/** Two copies are declared. Only a restart without a spare host may cost one. */
+const judgeCopies = ({ fewestCopies, names }: DeploySite): readonly string[] =>
+  fewestCopies < names.length - 1 ? [`only ${fewestCopies} copies have run`] : [];
 
 async function inspect(
   site: DeploySite,
@@ -43,6 +48,7 @@ async function inspect(
     ...(!hasCrashed && cluster.runs.some(({ service }) => !service.startsWith('shop'))
       ? ['another service was touched']
       : []),
+    ...(kind === 'copies' && !hasCrashed ? judgeCopies(site) : []),
   ];
 
   // Two failovers can lead from an old release to a new one, and back.
@@ -57,6 +63,8 @@ async function inspect(
     const { errors } = await site.crm(LINE, 'b');
     broken.push(...listMisses(site).map(miss => `after the repetition, ${miss}: ${errors}`));
   }
+  if (kind === 'copies' && site.running.size !== 2)
+    broken.push(`at the end, ${site.running.size} copies run`);
 
   return {
     unsafeActions: site.unsafeActions,
@@ -90,6 +98,8 @@ function createHosts(kind: ServiceKind, count: number, injector: Injector): Swep
 
 for (const [kind, count] of [
   ['stateless', 2],
+  ['copies', 2],
+  ['copies', 3],
   ['single', 2],
   ['data', 2],
   ['data', 3],

@@ -23,11 +23,29 @@ export function createTemporarySet(
   { id, name }: { readonly id: string; readonly name: Override | undefined },
 ): XmlElement {
   if (name === undefined) return element('meta_attributes', { id });
+  return createSet(resource, ids, { id, name, value: OVERRIDES[name] });
+}
+
+/** Overrides `clone-max`. The leading zero is a spelling that no tool writes. */
+export const createCountOverride = (
+  clone: XmlElement,
+  ids: IdIndex,
+  { id, count }: { readonly id: string; readonly count: number },
+): XmlElement => createSet(clone, ids, { id, name: 'clone-max', value: `0${count}` });
+
+const isCountOverride = (pair: XmlElement): boolean =>
+  attribute(pair, 'name') === 'clone-max' && /^0\d/.test(attribute(pair, 'value') ?? '');
+
+function createSet(
+  resource: XmlElement,
+  ids: IdIndex,
+  { id, name, value }: Readonly<Record<'id' | 'name' | 'value', string>>,
+): XmlElement {
   // Of sets with equal scores the last one counts. An ACL for the target role alone does not permit a score.
   const needsScore = [resource, ids.get(attribute(resource, 'template') ?? '') ?? resource]
     .flatMap(owner => childrenNamed(owner, 'meta_attributes'))
     .some(set => attribute(resolveReference(set, ids), 'score') !== undefined);
-  const pair = element('nvpair', { id: `${id}.${name}`, name, value: OVERRIDES[name] });
+  const pair = element('nvpair', { id: `${id}.${name}`, name, value });
   return element('meta_attributes', { id, score: needsScore ? 'INFINITY' : undefined }, [pair]);
 }
 
@@ -37,7 +55,11 @@ export const findOverride = (set: XmlElement, name: Override): XmlElement | unde
   );
 
 export function deleteTemporarySet(resource: XmlElement, set: XmlElement): XmlElement {
-  const overrides = [findOverride(set, 'target-role'), findOverride(set, 'is-managed')];
+  const overrides = [
+    findOverride(set, 'target-role'),
+    findOverride(set, 'is-managed'),
+    set.children.find(isCountOverride),
+  ];
   const addedPairs = childrenNamed(set, 'nvpair').filter(pair => !overrides.includes(pair));
   const others = resource.children.filter(part => idOf(part) !== idOf(set));
   return addedPairs.reduce(keepPair, withChildren(resource, others));

@@ -122,9 +122,10 @@ const DEPLOY: Command = {
 
 The hosts without clients come first. A stateless service is restarted on each, and must serve before it gets the address. A service with
 one copy is switched over, and goes back if it fails there. If it has data in the cluster, it never goes back to an old release.
+Copies are replaced one at a time. With a spare host, the new copy serves before the old one stops.
 
 --within TIME    the longest wait for a good answer to its check-url (default: the timeout of its start)
---watch TIME     how long the release must have clients before the last host is changed (default: 30s; if stateless, 0)
+--watch TIME     how long the release must have clients before the next host with clients is changed (default: 30s; if stateless, 0)
 --in-place       if no other host can take the clients, accept a restart on their host
 --allow interruption
                  accept the restart of the services that need this one

@@ -2,18 +2,18 @@
 
 import { type ProcedureClient, performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
 import { createMarkDeletion } from '../../client/procedure-mark.ts';
-import { runSteps } from '../../client/procedure-runner.ts';
-import { formatSeconds } from '../../core/base/duration-text.ts';
+import { DEFAULT_TIMEOUT_MS, runSteps } from '../../client/procedure-runner.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { formatDeployCommand } from '../../core/cib/procedure-records.ts';
 import { findServiceParts } from '../../core/cib/service-parts.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { type Write, writeChange } from '../../planning/procedures/aftermath.ts';
-import { findService } from '../../planning/procedures/copies.ts';
+import { getPatience, type Write, writeChange } from '../../planning/procedures/aftermath.ts';
 import { done, stop } from '../../planning/procedures/decision.ts';
 import { abortDeployment } from '../../planning/procedures/deploy/give-back.ts';
+import { endOverlap } from '../../planning/procedures/deploy/overlap.ts';
+import { listPlannedSteps } from '../../planning/procedures/deploy/planned-steps.ts';
 import {
   beginAgain,
   type Deployment,
@@ -25,7 +25,6 @@ import { listNeededHosts, listRefusals } from '../../planning/procedures/deploy/
 import {
   getStartTimeout,
   isPartOf,
-  listHolders,
   listPossibleHosts,
   readSubject,
   type Subject,
@@ -105,7 +104,7 @@ function parseTimes(session: Session, request: Request, input: ScheduleInput, su
   const timeoutMs = session.accept(parseTimeout(request.timeout));
   // The address of a stateless service leaves a failing copy by itself, so a watch is rarely needed.
   const watchMs = session.accept(
-    parseWatchTime(request.watch, subject.kind === 'single' ? ROLL_WATCH_MS : 0),
+    parseWatchTime(request.watch, subject.kind === 'stateless' ? 0 : ROLL_WATCH_MS),
   );
   const withinMs =
     request.within === undefined
@@ -144,7 +143,8 @@ async function start(context: Context, request: Request): Promise<boolean> {
   if (problems.length > 0) return reportResult(session, { outcome: 'refused', lines: problems });
 
   if (saved !== undefined) session.writeLine(describeContinuation(subject.id, progress));
-  if (request.plan) return printPlan(session, input, { ...times, subject, progress, command });
+  if (request.plan)
+    return printPlan(session, listPlannedSteps(input, { ...times, subject, progress, command }));
 
   const runner = await hosts.identifyThisProcess(input);
   if (runner === undefined) return session.error('this host is not in corosync.conf');
@@ -224,35 +224,7 @@ async function listUnreachableHosts(
   return (await Promise.all(problems)).flat();
 }
 
-interface PlanFacts extends Pick<Work, 'subject' | 'command'> {
-  readonly progress: Deployment;
-  readonly withinMs: number;
-  readonly watchMs: number;
-}
-
-function printPlan(
-  session: Session,
-  input: ScheduleInput,
-  { subject, progress, command, withinMs, watchMs }: PlanFacts,
-): true {
-  const { id, kind } = subject;
-  const status = readClusterStatus(input);
-  const holders = kind === 'stateless' ? listHolders(status, subject) : [findService(status, id)?.node];
-  const answer = `wait up to ${formatSeconds(withinMs)} until it serves`;
-  const describeHost = (node: string): string =>
-    `${node}: run ${command}${kind === 'stateless' ? `, restart ${id}, and ${answer}` : ''}`;
-  const describeMove = (node: string): string =>
-    kind === 'stateless'
-      ? `move the address off ${node}, if another host can take it`
-      : `move ${id} off ${node} if another host can take it, ${answer}, and watch it for ${formatSeconds(watchMs)}`;
-
-  const unfinished = listUnfinished(progress);
-  const steps = [
-    ...unfinished.filter(node => !holders.includes(node)).map(describeHost),
-    ...unfinished
-      .filter(node => holders.includes(node))
-      .flatMap(node => [describeMove(node), describeHost(node)]),
-  ];
+function printPlan(session: Session, steps: readonly string[]): true {
   session.writeLine(['Steps:', ...steps.map((step, i) => `${i + 1}. ${step}`)].join('\n  '));
   session.writeLine('The cluster has not been changed.');
   return true;
@@ -272,12 +244,22 @@ async function abort({ session, client, hosts }: Context, name: string): Promise
       const { runner } = readIfIntact(() => readDeployment(input.cib, service)) ?? {};
       return { input, running: runner && (await hosts.mayRun(runner, input)) ? runner : undefined };
     },
-    decide: ({ input, running }, { attempts }) => {
+    decide: ({ input, running }, past) => {
       if (running !== undefined) return stop(`${describeRunner(service, running)}; end that process first`);
+
+      const situation = {
+        input,
+        status: readClusterStatus(input),
+        past,
+        patienceMs: getPatience(DEFAULT_TIMEOUT_MS),
+      };
+      const withdrawal = endOverlap(situation, service);
+      if (withdrawal !== undefined) return withdrawal;
+
       const ending = abortDeployment(input, service);
       warnings = ending.warnings;
       const line =
-        attempts.length > 0
+        past.attempts.length > 0
           ? `The deployment of ${service} is given up.`
           : `No deployment of ${service} is unfinished.`;
       return writeChange(input, ending.cib) ?? done(line);

@@ -1,4 +1,5 @@
 /** The running copies of services, as a procedure judges them. A fence device is no service. */
+import { memoize } from '../../core/base/memoize.ts';
 import { findAttempt } from '../../core/cib/healing-notes.ts';
 import { isMeantToBeStopped } from '../../core/health/expectations.ts';
 import { indexUnstable } from '../../core/health/probations.ts';
@@ -35,12 +36,13 @@ export interface Service {
   readonly node: string | undefined;
 }
 
-export const listServices = (status: ClusterStatus): readonly Service[] =>
+export const listServices = memoize((status: ClusterStatus): readonly Service[] =>
   status.resources
     .filter(root => !root.flags.removed && !hasPart(root, ({ flags }) => flags.fenceDevice))
     // The connection to a guest follows its virtual machine.
     .filter(root => !(root.flags.remoteConnection && root.launcher !== undefined))
-    .map(root => readService(status, root));
+    .map(root => readService(status, root)),
+);
 
 /** A procedure does not wait for an attempt of `self-heal`, and its failure is no loss. */
 export const isBeingTried = ({ cib }: ClusterStatus, part: ResourceStatus, { name }: NodeStatus): boolean =>
@@ -94,6 +96,19 @@ export function findService(status: ClusterStatus, id: string): Service | undefi
   let root = status.resourceById.get(id) ?? status.resourceById.get(`${id}:0`);
   while (root?.parent !== undefined) root = root.parent;
   return listServices(status).find(service => service.id === root?.id);
+}
+
+/** The nodes with a copy of a service, also with a failed one. */
+export const listHostsOf = (status: ClusterStatus, id: string): readonly string[] => [
+  ...new Set(findService(status, id)?.copies.map(({ node }) => node)),
+];
+
+/** The nodes on which all parts of a service are healthy, and have passed their URL check. */
+export function listServingHosts(status: ClusterStatus, id: string): readonly string[] {
+  const { copies = [], unservingNodes = [] } = findService(status, id) ?? {};
+  return [...Map.groupBy(copies, ({ node }) => node)].flatMap(([node, local]) =>
+    local.every(({ isHealthy }) => isHealthy) && !unservingNodes.includes(node) ? node : [],
+  );
 }
 
 /**

@@ -12,6 +12,8 @@ const SERVICES = {
   stateless: `${formatUnit('1s', 'check-attribute=shop-serves')}; clone shop shop-unit; ${ADDRESS}
 colocation shop-ip-with-unit inf: shop-ip shop; order shop-ip-after-unit Optional: shop shop-ip
 location shop-serves-preferred shop-ip rule 1000: shop-serves eq 1`,
+  copies: `${formatUnit('5s')}; clone shop shop-unit meta clone-max=2`,
+  'one copy': `${formatUnit('5s')}; clone shop shop-unit meta clone-max=1`,
   single: `${formatUnit('5s')}; ${ADDRESS}; group shop shop-ip shop-unit`,
   data: `${formatUnit('5s')}; ${ADDRESS}; primitive shop-files ocf:heartbeat:Filesystem params device=/dev/shared directory=/srv fstype=ext4
 group shop shop-files shop-ip shop-unit`,
@@ -28,6 +30,8 @@ export class DeploySite extends ProcedureSite {
   readonly served: string[] = [];
   /** The release that `install shipped` puts: a pipeline changes the input of the same command. */
   shipped = '2';
+  /** The fewest copies that have run at the same time, of those without a bad release. */
+  fewestCopies = Number.POSITIVE_INFINITY;
   /** The newest release that has opened the data. */
   #newest = 1;
   readonly #kind: ServiceKind;
@@ -56,11 +60,19 @@ export class DeploySite extends ProcedureSite {
     cluster.run(10_000);
     cluster.configure('property cluster-name=shop', ['shop-begin']);
     cluster.runs.length = 0;
+    this.fewestCopies = this.running.size;
     this.served.splice(0, Number.POSITIVE_INFINITY, '1 on b');
   }
 
   get holder(): string | undefined {
-    return this.cluster.locate('shop-ip')[0];
+    return this.cluster.locate(SERVICES[this.#kind].includes(ADDRESS) ? 'shop-ip' : 'shop-unit')[0];
+  }
+
+  /** As in `start a`. */
+  listActions(): readonly string[] {
+    return this.cluster.runs
+      .filter(({ service, action }) => service === 'shop-unit' && ['start', 'stop'].includes(action))
+      .map(({ action, node }) => `${action} ${node}`);
   }
 
   /** The hosts on which a command has succeeded, in their order. */
@@ -80,7 +92,11 @@ export class DeploySite extends ProcedureSite {
     const active = this.cluster.locate('shop-unit');
     for (const node of this.running.keys()) if (!active.includes(node)) this.running.delete(node);
     for (const node of active.filter(name => !this.running.has(name))) this.#start(node);
-    if (this.#kind !== 'stateless' && active.length > 1) this.unsafeActions.push('shop has run twice');
+    const mayRunTwice = this.#kind === 'stateless' || this.#kind === 'copies';
+    if (!mayRunTwice && active.length > 1) this.unsafeActions.push('shop has run twice');
+
+    const good = [...this.running.values()].filter(release => !release.includes('-'));
+    this.fewestCopies = Math.min(this.fewestCopies, good.length);
 
     const release = this.running.get(this.holder ?? '');
     const serving = `${release} on ${this.holder}`;

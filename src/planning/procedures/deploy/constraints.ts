@@ -16,30 +16,32 @@ export const replaceHolds = (cib: XmlElement, service: string, holds: readonly X
 export const listHolds = (cib: XmlElement, service: string): readonly XmlElement[] =>
   listLocations(cib).filter(location => idOf(location)?.startsWith(formatDeployHoldPrefix(service)));
 
-/** The place of a service with one copy. */
+/** The place of a service with one copy, or the places of its copies. */
 export interface Placement {
   readonly banned: readonly string[];
   readonly preferred?: string | undefined;
   /** The service prefers these to all other hosts, on which it still runs if it must. */
-  readonly favoured?: readonly string[];
+  readonly favoured?: readonly string[] | undefined;
+  /** The copies on these hosts stay there while they can. */
+  readonly kept?: readonly string[];
 }
 
 export function readPlacement(cib: XmlElement, service: string): Placement {
-  const listNodes = (score: string): readonly string[] =>
-    listHolds(cib, service).flatMap(
-      hold => (attribute(hold, 'score') === score && attribute(hold, 'node')) || [],
-    );
+  const holds = listHolds(cib, service);
+  const listNodes = (kind: RegExp): readonly string[] =>
+    holds.flatMap(hold => (kind.test(idOf(hold) ?? '') && attribute(hold, 'node')) || []);
   return {
-    banned: listNodes('-INFINITY'),
-    preferred: listNodes('INFINITY')[0],
-    favoured: listNodes(`${SERVING_HOST_SCORE}`),
+    banned: listNodes(/-off-\d+$/),
+    preferred: listNodes(/-on$/)[0],
+    favoured: listNodes(/-on-\d+$/),
+    kept: listNodes(/-keep-\d+$/),
   };
 }
 
 export function place(
   cib: XmlElement,
   service: string,
-  { banned, preferred, favoured = [] }: Placement,
+  { banned, preferred, favoured = [], kept = [] }: Placement,
 ): XmlElement {
   const createHold = (kind: string, node: string, score: string): XmlElement =>
     element('rsc_location', { id: `${formatDeployHoldPrefix(service)}${kind}`, rsc: service, node, score });
@@ -48,6 +50,7 @@ export function place(
     ...[...new Set(banned)].map((node, i) => createHold(`off-${i + 1}`, node, '-INFINITY')),
     ...(preferred === undefined ? [] : [createHold('on', preferred, 'INFINITY')]),
     ...favoured.map((node, i) => createHold(`on-${i + 1}`, node, `${SERVING_HOST_SCORE}`)),
+    ...kept.map((node, i) => createHold(`keep-${i + 1}`, node, 'INFINITY')),
   ]);
 }
 

@@ -6,10 +6,13 @@ import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.t
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../../core/xml/element.ts';
 import { formatNames } from '../../names.ts';
-import { decideAftermath, writeChange } from '../aftermath.ts';
+import { decideAftermath, getPatience, writeChange } from '../aftermath.ts';
 import type { Census } from '../census.ts';
 import { done, type Past } from '../decision.ts';
 import { avoidHosts, listHolds, place, readPlacement, replaceHolds } from './constraints.ts';
+import { holdCopies } from './copies.ts';
+import { endOverlap } from './overlap.ts';
+import { hasOverlap, restoreCloneMax } from './overlap-set.ts';
 import { beginAgain, readDeployment, writeDeployment } from './progress.ts';
 import { admitRelease, foreseeNode, liftBans, steerService } from './single.ts';
 import { isRunner } from './steps.ts';
@@ -37,6 +40,7 @@ export function giveDeploymentBack(
   if (progress.runner !== undefined) return recordStop(turn);
   return (
     liftBans(turn) ??
+    withdrawCopy(turn) ??
     reviveService(turn) ??
     decideAftermath(
       input,
@@ -62,6 +66,9 @@ function recordStop(turn: Turn): Next {
   const step = hasRunCommand ? 'installed' : progress.step;
   if (subject.kind === 'single') return save(turn, { ...ending, step });
 
+  // `withdrawCopy` stops a further copy, so a continuation must start it again.
+  if (subject.kind === 'copies') return save(turn, { ...ending, step: step === 'watch' ? 'choose' : step });
+
   // The addresses keep avoiding a host with an untried release.
   const isUntried = step === 'command' || step === 'installed';
   const cib = avoidHosts(input, subject, isUntried ? [node] : []);
@@ -75,7 +82,7 @@ function withdrawRelease(turn: Turn): {
 } {
   const { input, subject, progress } = turn;
   if (subject.kind === 'stateless') return { cib: avoidHosts(input, subject, progress.touched) };
-  if (subject.hasData) return {};
+  if (subject.hasData || subject.kind === 'copies') return {};
 
   // A repetition has touched the last good host, too, if its command has failed there.
   const findNodeWithout = (banned: readonly string[]) =>
@@ -86,6 +93,17 @@ function withdrawRelease(turn: Turn): {
     cib: steerService(turn, progress.touched, node),
     text: node === foreseeNode(input, subject) ? undefined : `give ${subject.id} back to ${node}`,
   };
+}
+
+/** Ends an overlap. The copies then avoid the changed hosts. */
+function withdrawCopy(turn: Turn): Next | undefined {
+  const { input, present, subject, goal, past } = turn;
+  if (subject.kind !== 'copies') return undefined;
+  if (!hasOverlap(input.cib, subject.id)) return writeChange(input, holdCopies(turn));
+  return endOverlap(
+    { input, status: present.status, past, patienceMs: getPatience(goal.timeoutMs) },
+    subject.id,
+  );
 }
 
 /** The host of the service has failed, and the bans keep it from all others. */
@@ -131,7 +149,7 @@ export function abortDeployment(
 ): { readonly cib: XmlElement; readonly warnings: readonly string[] } {
   const subject = readSubject(readClusterStatus(input), service);
   const hasData = !isExpectedFailure(subject) && subject.hasData;
-  const ended = writeDeployment(input.cib, service, undefined);
+  const ended = writeDeployment(restoreCloneMax(input.cib, service), service, undefined);
   const cib = hasData
     ? place(ended, service, { banned: readPlacement(ended, service).banned })
     : replaceHolds(ended, service, []);

@@ -63,6 +63,10 @@ export const writeDeployment = (
 export const listUnfinished = ({ nodes, finished }: Deployment): readonly string[] =>
   nodes.filter(node => !finished.includes(node));
 
+/** The hosts that may have half a release, or a bad one. */
+export const listDoubted = ({ touched, finished }: Deployment): readonly string[] =>
+  touched.filter(node => !finished.includes(node));
+
 /** After a bad release, and for each repetition without `--continue`: the same command can have another input. */
 export function beginAgain({ node, oldRuns, ...progress }: Deployment): Deployment {
   return { ...progress, finished: [], step: 'choose', isProven: false };

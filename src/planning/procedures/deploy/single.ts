@@ -16,7 +16,7 @@ import { stop } from '../decision.ts';
 import { findNodeOf, lookAhead } from '../outlook.ts';
 import { beginSwitchover } from '../switchover.ts';
 import { place, readPlacement } from './constraints.ts';
-import { type Deployment, listUnfinished } from './progress.ts';
+import { listDoubted, listUnfinished } from './progress.ts';
 import { findDisturbance, isAbsent, isPartOf, type Subject } from './subject.ts';
 import {
   addNode,
@@ -106,10 +106,6 @@ export function liftBans({ input, present, subject }: Turn): Next | undefined {
     ? writeChange(input, cib)
     : undefined;
 }
-
-/** The hosts that may have half a release, or a bad one. */
-const listDoubted = ({ touched, finished }: Deployment): readonly string[] =>
-  touched.filter(node => !finished.includes(node));
 
 /** The constraints with which the new release takes over. Without data, the old release stays a fallback. */
 export function admitRelease(turn: Turn, preferred?: string): XmlElement {

@@ -17,6 +17,13 @@ import { formatRunner } from '../progress-set.ts';
 import { readProgress } from '../roll-progress.ts';
 import { requireWatch } from '../watch.ts';
 import { replaceHolds } from './constraints.ts';
+import {
+  acceptCopy,
+  chooseCopyHost,
+  findCopiesObstacle,
+  finishCopyHost,
+  requireOtherCopy,
+} from './copies.ts';
 import { type Deployment, readDeployment, writeDeployment } from './progress.ts';
 import {
   chooseSingleHost,
@@ -48,7 +55,7 @@ import {
   type Turn,
 } from './turn.ts';
 
-/** The decisions in which the two kinds of service differ. */
+/** The decisions in which the kinds of service differ. */
 interface Method {
   /** Why a new deployment would stop half-way. */
   readonly findObstacle: (input: ScheduleInput, subject: Subject, isInPlace: boolean) => string | undefined;
@@ -65,6 +72,13 @@ const METHODS: Readonly<Record<Subject['kind'], Method>> = {
     beforeCommand: requireNoClients,
     afterCommand: restartStatelessCopy,
     afterAnswer: finishStatelessHost,
+  },
+  copies: {
+    findObstacle: findCopiesObstacle,
+    choose: chooseCopyHost,
+    beforeCommand: requireOtherCopy,
+    afterCommand: finishCopyHost,
+    afterAnswer: acceptCopy,
   },
   single: {
     findObstacle: findSingleObstacle,
@@ -191,7 +205,7 @@ function decideWatch(turn: Turn): Next {
 
   // A colleague can have moved the service back, and an empty watch would prove nothing.
   const runs = listRunsOn(turn, progress.finished);
-  const isGone = turn.subject.kind === 'single' && runs.length === 0;
+  const isGone = turn.subject.kind !== 'stateless' && runs.length === 0;
   return (
     requireIdle(turn) ??
     (isGone ? stop(`${goal.service} has left the hosts with the new release`) : undefined) ??

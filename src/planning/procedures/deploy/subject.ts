@@ -21,12 +21,16 @@ import { findService } from '../copies.ts';
 import { listLocations, replaceLocations } from '../holds.ts';
 import { lookAhead } from '../outlook.ts';
 import { listFollowers, touchesData } from './neighbours.ts';
+import { hasOverlap } from './overlap-set.ts';
 
 export interface Subject {
   /** Its main resource. */
   readonly id: string;
-  /** `stateless` has a copy on each host, and its addresses choose among them. `single` has one copy. */
-  readonly kind: 'stateless' | 'single';
+  /**
+   * `stateless` has a copy on each host, and its addresses choose among them. `single` has one copy. `copies` is any other anonymous
+   * clone: a load balancer or a queue gives work to all its copies.
+   */
+  readonly kind: 'stateless' | 'single' | 'copies';
   /** The addresses outside the main resource. */
   readonly addresses: readonly string[];
   /** A new release may migrate data that the old one could then damage. */
@@ -55,10 +59,26 @@ export function readSubject(
       `${id} has a primary and replicas; "crm cluster roll" changes their hosts in a safe order`,
     );
 
-  const kind = service.kind === 'single' ? 'single' : 'stateless';
+  const kind = service.kind === 'single' ? 'single' : classifyClone(status, top, addresses);
   const hasData = kind === 'single' && touchesData(status, top);
   const followers = mayInterrupt ? listFollowers(status, id) : [];
   return { id, kind, addresses, hasData, primitives: listPrimitives(top), followers };
+}
+
+function classifyClone(
+  status: ClusterStatus,
+  top: ResourceStatus,
+  addresses: readonly string[],
+): Subject['kind'] {
+  // No further copy can stand in for an instance with an identity.
+  if (top.flags.unique) return 'stateless';
+  if (addresses.length === 0 || hasOverlap(status.cib, top.id)) return 'copies';
+
+  const count = top.clone?.max ?? 0;
+  const hasSpare =
+    count < listHostNodes(status).length &&
+    count < listPossibleHosts({ cib: status.cib, now: status.now }, top.id).length;
+  return hasSpare ? 'copies' : 'stateless';
 }
 
 /**

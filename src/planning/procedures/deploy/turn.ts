@@ -1,4 +1,4 @@
-/** The terms and the steps that both kinds of deployment share. Each `require…` returns nothing if its condition holds. */
+/** The terms and the steps that all kinds of deployment share. Each `require…` returns nothing if its condition holds. */
 
 import { formatSeconds } from '../../../core/base/duration-text.ts';
 import { assumeRestart } from '../../../core/cib/restart-request.ts';
