@@ -1,5 +1,6 @@
-/** Carries out a switchover or a drain. The caller provides the connection, the clock and the output. */
+/** Carries out a switchover, a drain or a rebalancing. The caller provides the connection, the clock and the output. */
 
+import { REBALANCE_COMMAND } from '../core/cib/procedure-records.ts';
 import { listAbsences, type Precision } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
@@ -63,7 +64,8 @@ export async function runProcedure(
       : [];
 
   const mark = {
-    command: formatProcedure(request),
+    // Each rebalancing completes a killed one, whichever services that has named.
+    command: request.kind === 'rebalance' ? REBALANCE_COMMAND : formatProcedure(request),
     request: client.request,
     now: () => client.elapsedMs() + clockOffset,
   };

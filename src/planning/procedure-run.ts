@@ -1,4 +1,5 @@
-/** A switchover or drain that a server carries out, as the API and the page show it. */
+/** A switchover, drain or rebalancing that a server carries out, as the API and the page show it. */
+import { REBALANCE_COMMAND } from '../core/cib/procedure-records.ts';
 import type { Precision } from '../core/events/absences.ts';
 import type { ProcedureRequest } from './procedures/stage.ts';
 
@@ -19,7 +20,15 @@ export interface ProcedureRun {
 }
 
 /** The command of the shell with the same effect. */
-export const formatProcedure = (request: ProcedureRequest): string =>
-  request.kind === 'drain'
+export function formatProcedure(request: ProcedureRequest): string {
+  if (request.kind === 'rebalance') return [REBALANCE_COMMAND, ...request.services].join(' ');
+  return request.kind === 'drain'
     ? `crm node drain ${request.node}`
     : `crm resource switchover ${request.resource} ${request.node ?? ''}`.trim();
+}
+
+/** The node or the services that the request names. */
+export function listSubjects(request: ProcedureRequest): readonly string[] {
+  if (request.kind === 'rebalance') return request.services;
+  return [request.kind === 'drain' ? request.node : request.resource];
+}

@@ -39,6 +39,8 @@ export class LocalBackend implements Backend {
     const [method, section, id = '', verb] = line.split(/[ /]/);
     if (verb === 'downtime') return this.#measureDowntime(id) as Reply;
     if (verb === 'drain') return this.#begin({ kind: verb, node: id }, query) as Reply;
+    if (line === 'POST cluster/rebalance')
+      return this.#begin({ kind: 'rebalance', services: [] }, query) as Reply;
     if (verb === 'switchover')
       return this.#begin({ kind: verb, resource: id, node: query.node }, query) as Reply;
     if (section === 'procedures' && method === 'GET')
@@ -87,7 +89,7 @@ export class LocalBackend implements Backend {
   async #begin(request: ProcedureRequest, { plan: onlyPlan }: Partial<Record<string, string>>) {
     const planned = await this.query('procedurePlan', { request, durations: this.model.journal.durations });
     if (onlyPlan !== undefined) return planned;
-    if (this.#runs.isBusy) throw new Error('Another switchover or drain is running');
+    if (this.#runs.isBusy) throw new Error('Another switchover, drain or rebalancing is running');
     const run = this.#runs.start(`${Date.now()}`, request, {
       readInput: async () => this.#input,
       request: async body => {

@@ -76,7 +76,10 @@ test('the list of writes covers each route and verb', async context => {
     // api/procedures.test.ts has the routes that need an earlier change, or continue after their reply.
     // api/node-tasks.test.ts has those that need a unit or a host.
     ...lines.filter(
-      line => !/^get|plan|session|log(in|out)|switchover|drain|procedures|undo|reload|run$|check/.test(line),
+      line =>
+        !/^get|plan|session|log(in|out)|switchover|drain|rebalance|procedures|undo|reload|run$|check/.test(
+          line,
+        ),
     ),
     ...VERBS.map(verb => `/${verb}`),
   ];

@@ -121,10 +121,12 @@ export const NARROW = {
 export const PROCEDURES = {
   'cluster crash_test': 'cluster crash_test --fence-node a --force',
   'cluster drill': 'cluster drill service web -y',
+  'cluster rebalance': 'cluster rebalance',
   'cluster roll': 'cluster roll true',
   'node drain': 'node drain a',
   'resource switchover': 'resource switchover web',
   'service deploy': 'service deploy web true',
+  'POST /cluster/rebalance': 'POST cluster/rebalance',
   'POST /nodes/{name}/drain': 'POST nodes/a/drain',
   'POST /resources/{id}/switchover': 'POST resources/web/switchover',
 };

@@ -101,6 +101,11 @@ const MOVES: readonly Column[] = [
 const ON_NODES: readonly Column[] = [
   { name: 'standby', call: createNodeStep('standby'), inverse: [ONLINE] },
   { name: 'drain', call: DRAIN, inverse: [ONLINE] },
+  {
+    name: 'rebalance',
+    before: [inShell('resource switchover other HERE --watch 0')],
+    call: { crm: 'cluster rebalance --watch 2s', api: 'cluster/rebalance' },
+  },
   { name: 'node maintenance', call: inShell('node maintenance HERE'), inverse: [inShell('node ready HERE')] },
   {
     name: 'move, drain',

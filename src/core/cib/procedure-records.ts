@@ -4,13 +4,14 @@
  */
 
 import { lookUp } from '../base/table.ts';
-import { DEPLOY_PREFIX, DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
+import { DEPLOY_PREFIX, DRAIN_PREFIX, REBALANCE_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
 /** The set of cluster properties with the progress of a roll. */
 export const ROLL_SET = 'cli-roll';
 export const ROLL_COMMAND = 'crm cluster roll';
+export const REBALANCE_COMMAND = 'crm cluster rebalance';
 export const formatDeployCommand = (service: string): string => `crm service deploy ${service}`;
 /** No mark outlasts a restart of all nodes. Such a procedure also keeps its command in this cluster property, until its end. */
 export const PROCEDURE_PROPERTY = 'cli-procedure';
@@ -23,12 +24,14 @@ export const TRACES_XPATH = [
 ].join('|');
 
 /** The commands that some rule treats apart from the others. `node-control` starts or stops the cluster on nodes. */
-type ProcedureKind = 'roll' | 'drain' | 'switchover' | 'deploy' | 'drill' | 'node-control' | 'other';
+type ProcedureKind =
+  'roll' | 'drain' | 'switchover' | 'rebalance' | 'deploy' | 'drill' | 'node-control' | 'other';
 
 const KINDS: Readonly<Record<string, ProcedureKind>> = {
   'cluster roll': 'roll',
   'node drain': 'drain',
   'resource switchover': 'switchover',
+  'cluster rebalance': 'rebalance',
   'service deploy': 'deploy',
   'cluster drill': 'drill',
   'cluster start': 'node-control',
@@ -70,7 +73,7 @@ export const formatMarkDeletion = (command: string): string =>
   `cibadmin --delete --xpath "//procedure[@id='${identifyMark(command)}']"`;
 
 /** All that these leave is in the configuration. */
-const KINDS_WITH_TRACES: readonly ProcedureKind[] = ['roll', 'drain', 'switchover', 'deploy'];
+const KINDS_WITH_TRACES: readonly ProcedureKind[] = ['roll', 'drain', 'switchover', 'rebalance', 'deploy'];
 
 export function listProcedures(cib: XmlElement, now: number): readonly ProcedureRecord[] {
   const marks = childrenNamed(sectionOf(cib, 'status') ?? cib, 'procedure').map(mark => ({
@@ -115,7 +118,10 @@ function listTraces(cib: XmlElement, findCommand: (words: string) => string): re
   const roll = sets.find(set => idOf(set) === ROLL_SET);
   const ids = (sectionOf(cib, 'constraints')?.children ?? []).map(constraint => idOf(constraint) ?? '');
   const findHolds = (prefix: string, words: string): readonly ProcedureRecord[] => {
-    const holds = ids.filter(id => id.startsWith(prefix)).join(' ');
+    const isOfRebalance = prefix === REBALANCE_PREFIX;
+    const holds = ids
+      .filter(id => id.startsWith(prefix) && id.startsWith(REBALANCE_PREFIX) === isOfRebalance)
+      .join(' ');
     const details = `Its constraints hold services on nodes. Repeat it, or run "crm configure delete ${holds}".`;
     return holds === '' ? [] : [abandon(findCommand(words), details)];
   };
@@ -125,6 +131,7 @@ function listTraces(cib: XmlElement, findCommand: (words: string) => string): re
       ? findHolds(DRAIN_PREFIX, 'crm node drain')
       : [describeProgress(ROLL_COMMAND, readValue(roll, 'roll-trouble'))]),
     ...findHolds(SWITCHOVER_PREFIX, 'crm resource switchover'),
+    ...findHolds(REBALANCE_PREFIX, REBALANCE_COMMAND),
     ...listDeployments(sets, ids),
     ...sets.flatMap(set => readValue(set, PROCEDURE_PROPERTY) ?? []).map(command => abandon(command, advice)),
   ];

@@ -2,6 +2,8 @@
 
 /** The ids of the constraints by which a procedure holds services on their nodes, or moves them, begin with these. */
 export const SWITCHOVER_PREFIX = 'cli-switchover-';
+/** A rebalancing consists of switchovers. No id of a service begins with a dot. */
+export const REBALANCE_PREFIX = `${SWITCHOVER_PREFIX}.rebalance-`;
 export const DRAIN_PREFIX = 'cli-drain-';
 /** With the id of a service, it is the id of the progress of its deployment. */
 export const DEPLOY_PREFIX = 'cli-deploy-';

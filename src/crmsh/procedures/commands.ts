@@ -78,6 +78,22 @@ ${STATUS_HELP}`,
   complete: listNodes,
 };
 
+const REBALANCE: Command = {
+  ...PROCEDURE,
+  usage: '[SERVICE …] [--watch TIME] [--timeout TIME] [--plan]',
+  summary: 'even out the number of services on the hosts by the fewest switchovers, one at a time',
+  effect: 'up',
+  help: `Without SERVICE, it moves only copies and the services with their own self-heal=true, and no running job. With SERVICE, it
+moves only the named ones. It moves no primary, obeys all constraints, and leaves none. A service that fails its check-url goes back.
+
+${WATCH_HELP}
+${TIMEOUT_HELP}
+
+${STATUS_HELP}`,
+  run: async (session, { words }) => (await import('./move.ts')).rebalanceCluster(session, words.slice(1)),
+  complete: listResources,
+};
+
 const ROLL: Command = {
   ...PROCEDURE,
   usage:
@@ -210,5 +226,12 @@ export const PROCEDURES: Readonly<Record<string, Level['commands']>> = {
   resource: { switchover: SWITCHOVER },
   service: { deploy: DEPLOY },
   node: { drain: DRAIN },
-  cluster: { roll: ROLL, backup: BACKUP, restore: RESTORE, drill: DRILL, crash_test: CRASH_TEST },
+  cluster: {
+    roll: ROLL,
+    rebalance: REBALANCE,
+    backup: BACKUP,
+    restore: RESTORE,
+    drill: DRILL,
+    crash_test: CRASH_TEST,
+  },
 };

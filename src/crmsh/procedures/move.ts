@@ -1,4 +1,4 @@
-/** `resource switchover` and `node drain`. */
+/** `resource switchover`, `node drain` and `cluster rebalance`. */
 
 import { renewSlots } from '../../client/primary-facts.ts';
 import { runProcedure } from '../../client/procedure.ts';
@@ -38,6 +38,16 @@ export async function drainNode(session: Session, words: readonly string[]): Pro
   if (node === undefined || others.length > 0) return session.error('usage: drain NODE');
   const mayStop = parsed.values['may-stop'];
   return carryOut(session, { kind: 'drain', node, mayStop, ...readConsent(session) }, parsed.values);
+}
+
+export async function rebalanceCluster(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = session.accept(parseOptions(words, MOVE_OPTIONS));
+  if (parsed === undefined) return false;
+  return carryOut(
+    session,
+    { kind: 'rebalance', services: parsed.positionals, ...readConsent(session) },
+    parsed.values,
+  );
 }
 
 async function carryOut(

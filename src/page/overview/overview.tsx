@@ -10,6 +10,7 @@ import { RecentEvents } from './events.tsx';
 import { HostCommandsButton } from './host-buttons.tsx';
 import { Matrix } from './matrix.tsx';
 import { Panel } from './panel.tsx';
+import { ProcedureButton } from './procedures.tsx';
 
 export function OverviewPage({ overview }: PageProps): ReactNode {
   const selection = useSelection();
@@ -22,6 +23,7 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
           <h2>Overview</h2>
           <span className="actions">
             <HostCommandsButton>Hosts…</HostCommandsButton>
+            <ProcedureButton kind="rebalance" services={[]} />
             <AddServiceButton onAdded={selectSubject} />
           </span>
         </div>

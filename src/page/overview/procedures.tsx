@@ -1,10 +1,10 @@
-/** Switchover and drain: their plan, and then their progress. The server carries them out. */
+/** Switchover, drain and rebalancing: their plan, and then their progress. The server carries them out. */
 import { type ReactNode, useEffect, useState } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { formatPrecision } from '../../core/events/sentences.ts';
 import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import type { Result } from '../../planning/planner.ts';
-import { formatProcedure, type ProcedureRun } from '../../planning/procedure-run.ts';
+import { formatProcedure, listSubjects, type ProcedureRun } from '../../planning/procedure-run.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
 import { formatStep } from '../../planning/steps.ts';
 import { showEdit } from '../data/draft.ts';
@@ -19,11 +19,12 @@ import { Permitted } from '../parts/permitted.tsx';
 
 type Planned = Result<'procedurePlan'>;
 
-const TITLES = { switchover: 'Switch over', drain: 'Drain' };
+const TITLES = { switchover: 'Switch over', drain: 'Drain', rebalance: 'Rebalance' };
 
 const MANUALS = {
   switchover: 'operating/maintenance.md#move-one-service',
   drain: 'operating/maintenance.md#patch-and-reboot-a-server',
+  rebalance: 'operating/own-application.md#give-a-returned-host-work',
 };
 
 const DRAIN_METHODS = [
@@ -32,15 +33,17 @@ const DRAIN_METHODS = [
 ] as const;
 
 const formatTitle = (request: ProcedureRequest): string =>
-  `${TITLES[request.kind]} ${request.kind === 'drain' ? request.node : request.resource}`;
+  [TITLES[request.kind], ...listSubjects(request)].join(' ');
 
-const createCall = (request: ProcedureRequest) =>
-  request.kind === 'drain'
+function createCall(request: ProcedureRequest) {
+  if (request.kind === 'rebalance') return { line: 'POST cluster/rebalance', query: {} };
+  return request.kind === 'drain'
     ? { line: `POST nodes/${request.node}/drain`, query: {} }
     : {
         line: `POST resources/${request.resource}/switchover`,
         query: request.node ? { node: request.node } : {},
       };
+}
 
 export const ProcedureButton = (request: ProcedureRequest): ReactNode => (
   <Permitted to="operate">
@@ -62,7 +65,7 @@ function PlanDialog(given: ProcedureRequest): ReactNode {
   const { node: selected } = useSelection();
   const [target, setTarget] = useState(targets.includes(selected) ? selected : '');
   const [method, setMethod] = useState('drain');
-  const request = given.kind === 'drain' ? given : { ...given, node: target || undefined };
+  const request = given.kind === 'switchover' ? { ...given, node: target || undefined } : given;
   const { line, query } = createCall(request);
   const { answer, error } = useRequest<Planned>(line, undefined, { query: { ...query, plan: '' } });
   const begin = async (): Promise<void> => {

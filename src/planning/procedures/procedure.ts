@@ -1,5 +1,5 @@
 /**
- * The decisions of a switchover and of a drain. The only traces of a procedure in the cluster are its constraints, which a
+ * The decisions of a switchover, a drain and a rebalancing. The only traces of a procedure in the cluster are its constraints, which a
  * repetition replaces. So a procedure that was killed needs no record of its progress.
  */
 
@@ -15,27 +15,50 @@ import { showFindings } from '../risks/finding.ts';
 import type { PrimaryChange } from '../risks/primary-changes.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
 import { listOutages, takeCensus } from './census.ts';
-import { describeLastReplicas, listServices, nameService } from './copies.ts';
+import { describeLastReplicas, listHostsOf, listServices, nameService } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
 import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
 import { isAwaitedSlot, requireAdmission, selectObstacles } from './move-findings.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
+import {
+  beginRebalance,
+  endRebalance,
+  findNextStage,
+  findRebalanceObstacle,
+  previewRebalance,
+  requireServingArrival,
+  returnArrival,
+} from './rebalance/steps.ts';
 import { findScope, type Scope, selectServices, WHOLE_CLUSTER } from './scope.ts';
 import { warnAboutArrivals } from './serving.ts';
-import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
+import {
+  applyStage,
+  type Beginning,
+  isHoldOf,
+  type Procedure,
+  type ProcedureRequest,
+  type RebalanceRequest,
+  type Stage,
+} from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
 import { listArrivals, MOVE_WATCH_MS, requireWatch } from './watch.ts';
 
 type Begun = { readonly procedure: Procedure } | { readonly refusals: readonly string[] };
 
+function begin(input: ScheduleInput, present: Schedule, request: ProcedureRequest): Beginning {
+  if (request.kind === 'rebalance') return beginRebalance(present.status, request);
+  return request.kind === 'drain'
+    ? beginDrain(input, present, request)
+    : beginSwitchover(input, present, request);
+}
+
 export function beginProcedure(input: ScheduleInput, present: Schedule, request: ProcedureRequest): Begun {
   const knownFailures = listFailureKeys(present.status);
   const trouble = findTrouble(present.status, knownFailures);
   if (trouble !== undefined) return { refusals: [trouble] };
-  const beginning =
-    request.kind === 'drain' ? beginDrain(input, present, request) : beginSwitchover(input, present, request);
+  const beginning = begin(input, present, request);
   if ('refusals' in beginning) return beginning;
   return { procedure: { ...beginning, position: 0, services: listServices(present.status), knownFailures } };
 }
@@ -65,8 +88,8 @@ function findMoveScope(
 ): Scope {
   const arrivals = (procedure?.stages ?? []).flatMap(stage => stage.arrivals.map(({ id }) => id));
   if (request.kind === 'switchover') return findScope(status, [request.resource, ...arrivals]);
-  // A roll changes the host of each service.
-  if (request.finishedNodes !== undefined) return WHOLE_CLUSTER;
+  // A roll changes the host of each service, and each service counts for the balance.
+  if (request.kind === 'rebalance' || request.finishedNodes !== undefined) return WHOLE_CLUSTER;
 
   const evicted = [...(procedure?.services ?? []), ...listServices(status)].filter(({ copies }) =>
     copies.some(({ node }) => node === request.node),
@@ -101,33 +124,26 @@ function decideWhenIdle(
   input: ScheduleInput,
   present: Schedule,
   procedure: Procedure,
-  { past, watchMs = MOVE_WATCH_MS }: MoveQuestion,
+  question: MoveQuestion,
 ): Decision<MoveAction> {
+  const { past, watchMs = MOVE_WATCH_MS } = question;
   const { status } = present;
-  const { request, stages, position, prefix } = procedure;
+  const { request, stages, position } = procedure;
   const scope = findMoveScope(status, request, procedure);
   const services = selectServices(procedure.services, scope);
   const misses = listMisses(status, { ...procedure, services });
   if (misses.length > 0) return stop(...misses);
+  if (request.kind === 'rebalance')
+    return decideRebalance(input, present, { ...procedure, request }, question);
+
   const stage = stages[position];
   if (stage !== undefined) {
     const problems =
       request.kind === 'drain' && position > 0 ? checkStandby(input, status, request, stage) : [];
     if (problems.length > 0) return stop(...problems);
 
-    // The plan of the whole procedure can be minutes old, so each stage is judged again.
-    const changed = applyStage(input.cib, prefix, stage);
-    const { findings } = judgePlan(input, changed, { mayLose: request.mayLose });
-    const hold = requireAdmission(findings, request, past);
-    if (hold !== undefined) return hold;
-
     const takenNode = status.nodeByName.get(stage.standbyNode ?? '')?.standby ? undefined : stage.standbyNode;
-    return act({
-      kind: 'write',
-      request: createWrite(input.cib, changed),
-      procedure: { ...procedure, position: position + 1, takenNode },
-      text: stage.text,
-    });
+    return writeStage(input, { ...procedure, takenNode }, stage, past);
   }
   // A roll watches its finished nodes itself, and for longer.
   const finishedNodes = (request.kind === 'drain' && request.finishedNodes) || [];
@@ -136,6 +152,57 @@ function decideWhenIdle(
   );
   return (
     requireWatch({ input, present, past }, arrivals, watchMs) ?? decideEnd(input, status, procedure, past)
+  );
+}
+
+function writeStage(
+  input: ScheduleInput,
+  procedure: Procedure,
+  stage: Stage,
+  past: Past<MoveAction>,
+): Decision<MoveAction> {
+  const { request, prefix, position } = procedure;
+
+  // The plan of the whole procedure can be minutes old, so each stage is judged again.
+  const changed = applyStage(input.cib, prefix, stage);
+  const { findings } = judgePlan(input, changed, { mayLose: request.mayLose });
+  return (
+    requireAdmission(findings, request, past) ??
+    act({
+      kind: 'write',
+      request: createWrite(input.cib, changed),
+      procedure: { ...procedure, position: position + 1 },
+      text: stage.text,
+    })
+  );
+}
+
+/** Each moved service must pass its watch and its check before the next one moves. */
+function decideRebalance(
+  input: ScheduleInput,
+  present: Schedule,
+  procedure: Procedure & { readonly request: RebalanceRequest },
+  { past, watchMs = MOVE_WATCH_MS }: MoveQuestion,
+): Decision<MoveAction> {
+  const { status } = present;
+  const { request, stages, services } = procedure;
+  const obstacle = findRebalanceObstacle(status);
+  if (obstacle !== undefined) return stop(obstacle);
+
+  const hold =
+    requireWatch({ input, present, past }, listArrivals(status, services), watchMs) ??
+    requireServingArrival(status, stages.at(-1));
+  if (hold !== undefined) return hold;
+
+  const stage = findNextStage(input, request);
+  if (stage === undefined) return decideEnd(input, status, procedure, past);
+  // An agent or a colleague has taken the move back, and would do so for ever.
+  if (stages.some(({ text }) => text === stage.text)) return stop(`this step has not lasted: ${stage.text}`);
+  return writeStage(
+    input,
+    { ...procedure, stages: [...stages, stage], services: listServices(status) },
+    stage,
+    past,
   );
 }
 
@@ -169,9 +236,11 @@ function listMisses(
       ? listDamage(request, { before: services, status })
       : [`another command has ended the standby of ${request.node}`];
   const present = listServices(status);
+  const hasArrived = ({ id, kind, node }: Stage['arrivals'][number]): boolean =>
+    kind === 'several' ? listHostsOf(status, id).includes(node) : findNodeOf(present, id) === node;
   return [
     ...(stage?.arrivals ?? [])
-      .filter(({ id, node }) => findNodeOf(present, id) !== node)
+      .filter(arrival => !hasArrived(arrival))
       .map(arrival => `${nameService(arrival)} has not arrived on ${arrival.node}`),
     ...listOutages(status, takeCensus(services)).map(({ id }) => `${id} has stopped during the move`),
   ];
@@ -183,6 +252,7 @@ function endProcedure(
   status: ClusterStatus,
   { request, prefix, services }: Procedure,
 ): Ending {
+  if (request.kind === 'rebalance') return endRebalance(input, request);
   if (request.kind === 'switchover') return endSwitchover(input, status, request.resource);
   const cib = replaceLocations(input.cib, id => request.finishedNodes === undefined && isHoldOf(prefix, id));
   const stopped = listOutages(status, takeCensus(services)).map(
@@ -217,7 +287,7 @@ function getScoreDelay(status: ClusterStatus, { request, services, stages }: Pro
 /** A standby stays unless a service needs the node: its end would move services once more. */
 function giveMoveBack(
   input: ScheduleInput,
-  { request, prefix, services, takenNode, knownFailures }: Procedure,
+  { request, prefix, stages, services, takenNode, knownFailures }: Procedure,
   { past, timeoutMs }: MoveQuestion,
 ): Decision<Write> {
   const aftermath = {
@@ -227,10 +297,12 @@ function giveMoveBack(
     mayEndStandby: takenNode !== undefined,
   };
   return (
+    returnArrival(input, { stage: stages.at(-1), past, timeoutMs }) ??
     writeChange(
       input,
       replaceLocations(input.cib, id => isHoldOf(prefix, id)),
-    ) ?? decideAftermath(input, { ...aftermath, ...(request.kind === 'drain' && request) }, past)
+    ) ??
+    decideAftermath(input, { ...aftermath, ...(request.kind === 'drain' && request) }, past)
   );
 }
 
@@ -268,7 +340,11 @@ export function planProcedure(
   if ('refusals' in begun) return refuse(begun.refusals);
   const { procedure } = begun;
   const start = current;
-  const stages = procedure.stages.map(stage => {
+  const preview =
+    procedure.request.kind === 'rebalance'
+      ? previewRebalance(current, procedure.request)
+      : { stages: procedure.stages, steps: procedure.stages.map(({ text }) => text) };
+  const stages = preview.stages.map(stage => {
     const changed = applyStage(current.cib, procedure.prefix, stage);
     const judged = judgePlan(current, changed, { durations, mayLose: request.mayLose });
     current = { ...current, cib: lookAhead(current, changed).status.cib };
@@ -292,10 +368,9 @@ export function planProcedure(
   const notes = dependsOnScores
     ? [...lines, 'if the agents then change their scores in favour of the new primary, no constraint stays']
     : lines;
-  const steps = procedure.stages.map(({ text }) => text);
   return {
     refusals: [],
-    steps,
+    steps: preview.steps,
     notes: [...notes, ...findings.filter(isAwaitedSlot).map(({ message }) => message)],
     warnings,
     findings,

@@ -9,6 +9,7 @@ import { listRuns } from './watch.ts';
 
 /** The primaries that a request names, by their database or their node. Its plan can still be refused for a slot that is gone. */
 export function listNamedPrimaries(status: ClusterStatus, request: ProcedureRequest) {
+  if (request.kind === 'rebalance') return [];
   const ids = request.kind === 'switchover' ? [request.resource] : status.resources.map(({ id }) => id);
   return listRunningDatabases(status, ids).filter(({ primary }) =>
     request.kind === 'switchover' ? primary !== request.node : primary === request.node,

@@ -30,7 +30,13 @@ export interface DrainRequest extends Consent {
   readonly finishedNodes?: readonly string[] | undefined;
 }
 
-export type ProcedureRequest = SwitchoverRequest | DrainRequest;
+export interface RebalanceRequest extends Consent {
+  readonly kind: 'rebalance';
+  /** Only these may move. If it is empty, those that may start on another host at any moment. */
+  readonly services: readonly string[];
+}
+
+export type ProcedureRequest = SwitchoverRequest | DrainRequest | RebalanceRequest;
 
 interface Arrival extends Pick<Service, 'id' | 'kind'> {
   readonly node: string;
@@ -41,6 +47,8 @@ export interface Stage {
   readonly text: string;
   /** They replace the earlier constraints of the procedure. */
   readonly holds: readonly XmlElement[];
+  /** The constraints that take the move back. */
+  readonly returnHolds?: readonly XmlElement[];
   readonly standbyNode?: string;
   /** The stage has failed if one of these services is elsewhere afterwards. */
   readonly arrivals: readonly Arrival[];
@@ -51,10 +59,11 @@ export interface Procedure {
   readonly request: ProcedureRequest;
   /** Begins the ids of its constraints. */
   readonly prefix: string;
+  /** A rebalancing has only the written ones. */
   readonly stages: readonly Stage[];
   /** The number of stages that are written. */
   readonly position: number;
-  /** The services at the begin. */
+  /** The services at the begin; in a rebalancing, before its last move. */
   readonly services: readonly Service[];
   readonly knownFailures: readonly string[];
   /** The node that the procedure has put into standby. */

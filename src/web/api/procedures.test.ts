@@ -52,6 +52,7 @@ test('an undo takes one change back, and keeps a later change of the same resour
     `POST changes/${stop.id}/undo`,
     'POST resources/res-Mail/switchover',
     'POST nodes/hamper/drain',
+    'POST cluster/rebalance',
     'DELETE procedures/any',
   ])
     assert.equal((await call(line, { headers })).status, 403, line);

@@ -1,4 +1,4 @@
-/** Switchover, drain and undo. */
+/** Switchover, drain, rebalancing and undo. */
 
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
@@ -7,7 +7,7 @@ import type { ProcedureClient } from '../../client/procedure.ts';
 import { ProcedureRuns } from '../../client/procedure-runs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { Result } from '../../planning/planner.ts';
-import { formatProcedure, RUN_STATES } from '../../planning/procedure-run.ts';
+import { formatProcedure, listSubjects, RUN_STATES } from '../../planning/procedure-run.ts';
 import { listNamedPrimaries } from '../../planning/procedures/slot-renewal.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
 import { formatFinding } from '../../planning/risks/finding.ts';
@@ -79,9 +79,27 @@ export function createProcedureRoutes(): readonly Route[] {
         begin(caller, runs, { kind: 'drain', node: name, mayStop: mayStop?.split(',') }, options),
     }),
     defineRoute({
+      method: 'post',
+      path: '/cluster/rebalance',
+      summary: 'Begin the switchovers that even out the hosts',
+      parameters: OPTIONS.extend({
+        services: z
+          .string()
+          .min(1)
+          .max(10_000)
+          .optional()
+          .describe(
+            'Only these may move, with commas. Default: copies, and services with their own self-heal',
+          ),
+      }),
+      reply: PROCEDURE,
+      handle: (caller, { services, ...options }) =>
+        begin(caller, runs, { kind: 'rebalance', services: services?.split(',') ?? [] }, options),
+    }),
+    defineRoute({
       method: 'get',
       path: '/procedures/:id',
-      summary: 'The progress of a switchover or drain. Only the server that has begun it has it',
+      summary: 'The progress of a switchover, drain or rebalancing. Only the server that has begun it has it',
       parameters: ID,
       reply: RUN,
       handle: ({ history }, { id }) =>
@@ -90,7 +108,7 @@ export function createProcedureRoutes(): readonly Route[] {
     defineRoute({
       method: 'delete',
       path: '/procedures/:id',
-      summary: 'Interrupt a switchover or drain. It deletes its constraints; a standby stays',
+      summary: 'Interrupt a switchover, drain or rebalancing. It deletes its constraints; a standby stays',
       parameters: ID,
       reply: RUN,
       handle: (caller, { id }) => {
@@ -127,9 +145,9 @@ async function begin(
   await history.addRequest(user, {
     text: formatProcedure(request),
     details: `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(caller.context)}`,
-    subjects: [request.kind === 'drain' ? request.node : request.resource],
+    subjects: listSubjects(request),
   });
-  if (runs.isBusy) throw new ApiError(409, 'busy', 'Another switchover or drain is running');
+  if (runs.isBusy) throw new ApiError(409, 'busy', 'Another switchover, drain or rebalancing is running');
   const run = runs.start(randomUUID(), request, {
     ...client,
     decideMove: ({ cib }, question) => queryPlanner(cib, 'procedureStep', question),

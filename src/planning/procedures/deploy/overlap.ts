@@ -3,7 +3,6 @@
  * scheduler takes the last active instance for removed, whichever copy that is. So one write for both would stop a second copy.
  */
 
-import { listHostNodes } from '../../../core/health/node-checks.ts';
 import type { ScheduleInput } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
@@ -20,7 +19,9 @@ export const getCloneMax = ({ resourceById }: ClusterStatus, service: string): n
 
 /** All other hosts are banned, because the surplus copy would start on any spare. */
 export function confineCopies(status: ClusterStatus, service: string, kept: readonly string[]): XmlElement {
-  const banned = listHostNodes(status).flatMap(({ name }) => (kept.includes(name) ? [] : name));
+  const banned = status.nodes.flatMap(({ name, connection }) =>
+    kept.includes(name) || connection?.flags.bundled ? [] : name,
+  );
   return place(status.cib, service, { banned, kept, favoured: readPlacement(status.cib, service).favoured });
 }
 

@@ -1,0 +1,79 @@
+/**
+ * The arithmetic of a rebalancing. The *load* of a host is the number of its services, and each copy counts once. A move improves the
+ * balance if it lowers the sum of the squares of the loads, so no series of moves returns to its beginning.
+ */
+
+/** One service, or those that must share a host. */
+export interface Movable {
+  /** The service that gets the constraints. */
+  readonly id: string;
+  /** With the others that follow it. */
+  readonly services: readonly string[];
+  /** The load that moves with one copy. */
+  readonly weight: number;
+  readonly hosts: readonly string[];
+  /** The hosts on which it may run, each with the score of its location constraints. */
+  readonly scores: ReadonlyMap<string, number>;
+}
+
+export interface Layout {
+  /** Only the hosts that can take services. */
+  readonly loads: ReadonlyMap<string, number>;
+  readonly movables: readonly Movable[];
+}
+
+export interface Move {
+  readonly movable: Movable;
+  readonly from: string;
+  readonly to: string;
+}
+
+export const identifyMove = ({ movable, from, to }: Move): string => `${movable.id} ${from} ${to}`;
+
+/** The hosts of its copies after the move. */
+export const listHostsAfter = ({ movable, from, to }: Move): readonly string[] =>
+  movable.hosts.map(host => (host === from ? to : host));
+
+/** No move goes against a preference, even if the stickiness would keep the service there. */
+const listMoves = (movable: Movable): readonly Move[] =>
+  movable.hosts.flatMap(from =>
+    [...movable.scores]
+      .filter(([to, score]) => !movable.hosts.includes(to) && score >= (movable.scores.get(from) ?? 0))
+      .map(([to]) => ({ movable, from, to })),
+  );
+
+/**
+ * The next moves, each the one with the greatest gain. Of equal ones, that of a copy comes first, because it interrupts no service.
+ * The list ends before a second move of one service, so that all of them can be tried at once.
+ */
+export function proposeMoves(
+  layout: Layout,
+  { limit, rejected }: { readonly limit: number; readonly rejected: ReadonlySet<string> },
+): readonly Move[] {
+  const loads = new Map(layout.loads);
+  const getLoad = (host: string): number => loads.get(host) ?? 0;
+  const getGain = ({ movable: { weight }, from, to }: Move): number =>
+    weight * (getLoad(from) - getLoad(to) - weight);
+
+  const listCandidates = (movable: Movable): readonly Move[] =>
+    listMoves(movable).filter(move => !rejected.has(identifyMove(move)));
+  const movables = layout.movables.toSorted(
+    (left, right) => Number(right.hosts.length > 1) - Number(left.hosts.length > 1),
+  );
+  const candidates = new Map(movables.map(movable => [movable.id, listCandidates(movable)]));
+
+  const moves: Move[] = [];
+  while (moves.length < limit) {
+    let best: Move | undefined;
+    for (const own of candidates.values())
+      for (const move of own) if (getGain(move) > (best === undefined ? 0 : getGain(best))) best = move;
+    if (best === undefined || moves.some(({ movable }) => movable.id === best.movable.id)) break;
+
+    const { movable, from, to } = best;
+    moves.push(best);
+    loads.set(from, getLoad(from) - movable.weight);
+    loads.set(to, getLoad(to) + movable.weight);
+    candidates.set(movable.id, listCandidates({ ...movable, hosts: listHostsAfter(best) }));
+  }
+  return moves;
+}
