@@ -18,6 +18,19 @@ const SPACING = 100;
 const isAlwaysTried = (trial: string): boolean =>
   /^data 2 a kill and a crash of . at \d+ (?:cib patch|command)/.test(trial);
 
+/** The second copy repeats the steps of the first, and the other kinds have the faults of reads and the hang-up. */
+function isWorthTrying(kind: ServiceKind, count: number, trial: string): boolean {
+  if (kind !== 'copies') return true;
+  const [, fault, position, step] = /^(.*) at (\d+) (.*)$/.exec(trial) ?? [];
+  const isOfFirstCopy = Number(position) <= (count === 2 ? 9 : 16);
+  const isRead = /query|read-/.test(step);
+  return (
+    isOfFirstCopy &&
+    !isRead &&
+    /^(?:failure|lost reply|interruption|kill|a kill and a crash of a|a crash of b)$/.test(fault)
+  );
+}
+
 const listMisses = (site: DeploySite): readonly string[] => [
   ...[...site.installed].flatMap(([node, release]) =>
     release === site.shipped ? [] : `${node} has the old release`,
@@ -109,7 +122,9 @@ for (const [kind, count] of [
     context.mock.timers.enable({ apis: ['setInterval'] });
     const { result, trials, violations } = await sweepProcedure(
       injector => createHosts(kind, count, injector),
-      name => isAlwaysTried(`${kind} ${count} ${name}`) || isInShare(`${kind} ${count} ${name}`, SPACING),
+      name =>
+        isAlwaysTried(`${kind} ${count} ${name}`) ||
+        (isWorthTrying(kind, count, name) && isInShare(`${kind} ${count} ${name}`, SPACING)),
     );
 
     context.diagnostic(`${trials} runs`);

@@ -72,8 +72,9 @@ export interface Procedure {
   readonly isEnding?: boolean;
 }
 
-export type Beginning =
-  Pick<Procedure, 'request' | 'prefix' | 'stages'> | { readonly refusals: readonly string[] };
+export type Beginning<Request extends ProcedureRequest = ProcedureRequest> =
+  | (Pick<Procedure, 'prefix' | 'stages'> & { readonly request: Request })
+  | { readonly refusals: readonly string[] };
 
 /** The constraints of a switchover name one service, whose id can be the beginning of another one. */
 export const isHoldOf = (prefix: string, id: string): boolean =>

@@ -38,7 +38,7 @@ export function beginSwitchover(
   input: ScheduleInput,
   present: Schedule,
   request: SwitchoverRequest,
-): Beginning {
+): Beginning<SwitchoverRequest> {
   const moved = findServiceSteps(input, { verb: 'move', subject: request.resource }).map(
     ({ subject }) => subject,
   );

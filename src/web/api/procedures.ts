@@ -96,29 +96,33 @@ export function createProcedureRoutes(): readonly Route[] {
       handle: (caller, { services, ...options }) =>
         begin(caller, runs, { kind: 'rebalance', services: services?.split(',') ?? [] }, options),
     }),
-    defineRoute({
-      method: 'get',
-      path: '/procedures/:id',
-      summary: 'The progress of a switchover, drain or rebalancing. Only the server that has begun it has it',
-      parameters: ID,
-      reply: RUN,
-      handle: ({ history }, { id }) =>
-        runs.read(id, history.journal.events) ?? reportMissing(`procedure ${id} on this server`),
-    }),
-    defineRoute({
-      method: 'delete',
-      path: '/procedures/:id',
-      summary: 'Interrupt a switchover, drain or rebalancing. It deletes its constraints; a standby stays',
-      parameters: ID,
-      reply: RUN,
-      handle: (caller, { id }) => {
-        requireAnyWriteAccess(caller);
-        return runs.interrupt(id) ?? reportMissing(`procedure ${id} on this server`);
-      },
-    }),
+    ...createRunRoutes(runs),
     ...UNDO_ROUTES,
   ];
 }
+
+const createRunRoutes = (runs: ProcedureRuns): readonly Route[] => [
+  defineRoute({
+    method: 'get',
+    path: '/procedures/:id',
+    summary: 'The progress of a switchover, drain or rebalancing. Only the server that has begun it has it',
+    parameters: ID,
+    reply: RUN,
+    handle: ({ history }, { id }) =>
+      runs.read(id, history.journal.events) ?? reportMissing(`procedure ${id} on this server`),
+  }),
+  defineRoute({
+    method: 'delete',
+    path: '/procedures/:id',
+    summary: 'Interrupt a switchover, drain or rebalancing. It deletes its constraints; a standby stays',
+    parameters: ID,
+    reply: RUN,
+    handle: (caller, { id }) => {
+      requireAnyWriteAccess(caller);
+      return runs.interrupt(id) ?? reportMissing(`procedure ${id} on this server`);
+    },
+  }),
+];
 
 async function begin(
   caller: Caller,

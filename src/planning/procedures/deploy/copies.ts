@@ -120,9 +120,10 @@ export function chooseCopyHost(turn: Turn): Next | undefined {
     return save(turn, { step: 'start', node: spare }, { cib, text });
   }
 
-  return isLastCopy(present.status, subject, node) && !goal.isInPlace
-    ? stop(describeLastCopy(subject, node))
-    : begin();
+  if (isLastCopy(present.status, subject, node) && !goal.isInPlace)
+    return stop(describeLastCopy(subject, node));
+  // Before the command changes the files of a copy that could then not restart.
+  return requireOthersAlone(turn, assumeRestart(input.cib, { resource: subject.id, node })) ?? begin();
 }
 
 /** If the further copy has proven itself, an old one stops. Otherwise a killed deployment has left it, and it stops itself. */

@@ -19,6 +19,7 @@ import { attribute, child, idOf, walk, type XmlElement } from '../../../core/xml
 import { formatNames } from '../../names.ts';
 import { findService } from '../copies.ts';
 import { listLocations, replaceLocations } from '../holds.ts';
+import { isIdleJob } from '../idle-jobs.ts';
 import { lookAhead } from '../outlook.ts';
 import { listFollowers, touchesData } from './neighbours.ts';
 import { hasOverlap } from './overlap-set.ts';
@@ -132,17 +133,19 @@ export const getStartTimeout = (status: ClusterStatus, { primitives }: Subject):
     ...primitives.map(part => readTimeout(status, part, { operation: 'start', interval: milliseconds(0) })),
   );
 
-/** A deployment leaves all other services alone, except the allowed followers. Returns why this change of the CIB would not. */
+/** A deployment leaves all other services alone, except the allowed followers and idle jobs. Returns why this change of the CIB would not. */
 export function findDisturbance(
   input: ScheduleInput,
   subject: Subject,
   changed: XmlElement,
 ): string | undefined {
+  const status = readClusterStatus(input);
   const listAffected = (cib: XmlElement): readonly string[] =>
     lookAhead(input, cib)
       .transitions.flatMap(transition => listPlannedActions(transition))
       .filter(action => isChanging(action) && ENDING_OPERATIONS.includes(action.operation))
       .filter(({ resource }) => !isPartOf(input, subject, resource) && !isCompanion(cib, resource))
+      .filter(({ resource }) => !isIdleJob(status, resource))
       .flatMap(({ resource }) => findServiceParts(cib, resource)?.id ?? []);
 
   const anyway = listAffected(input.cib);
@@ -150,7 +153,7 @@ export function findDisturbance(
   const others = [...new Set(listAffected(changed))].filter(id => !accepted.includes(id));
   if (others.length === 0) return undefined;
 
-  const followers = listFollowers(readClusterStatus(input), subject.id);
+  const followers = listFollowers(status, subject.id);
   const remedy = others.every(id => followers.includes(id)) ? '--allow interruption' : '"crm cluster roll"';
   return `the deployment of ${subject.id} would also interrupt ${formatNames(others)}; ${remedy} accepts that`;
 }

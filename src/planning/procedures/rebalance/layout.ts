@@ -10,10 +10,12 @@ import { hasPart } from '../../../core/report/status/resource-properties.ts';
 import type { Schedule } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { hasOwnSetting, mayFollowAttempt } from '../../../core/status/healing-settings.ts';
+import { isJobRunning } from '../../../core/status/jobs.ts';
 import { findPlaces } from '../../places.ts';
 import { findUnreadyPlaces } from '../../unready-places.ts';
 import { holdsData } from '../bad-release.ts';
 import { listServices, type Service } from '../copies.ts';
+import { isIdleJob, isJob } from '../idle-jobs.ts';
 import type { Layout, Movable } from './balance.ts';
 
 export const findServiceId = ({ cib }: Pick<ClusterStatus, 'cib'>, resource: string): string =>
@@ -25,12 +27,11 @@ const listMainServices = (status: ClusterStatus): readonly Service[] =>
 
 const listHosts = ({ copies }: Service): readonly string[] => [...new Set(copies.map(({ node }) => node))];
 
-/** A primary counts beside its instance, because it has the clients. A guest node is no host. */
+/** A primary counts beside its instance, because it has the clients. A job is no load, and a guest node is no host. */
 export function countLoads(status: ClusterStatus): ReadonlyMap<string, number> {
-  const places = listMainServices(status).flatMap(service => [
-    ...listHosts(service),
-    ...(service.kind === 'primary' ? [service.node] : []),
-  ]);
+  const places = listMainServices(status)
+    .filter(({ id }) => !isJob(status, id))
+    .flatMap(service => [...listHosts(service), ...(service.kind === 'primary' ? [service.node] : [])]);
   const byHost = Map.groupBy(places, host => host);
   return new Map(
     status.nodes
@@ -53,7 +54,7 @@ export function findObstacle(status: ClusterStatus, id: string): string | undefi
 
 /** Whether the administrator has declared that the service may start on another host at any moment. */
 function movesByDefault(status: ClusterStatus, top: ResourceStatus): boolean {
-  if (holdsData(status, top)) return false;
+  if (holdsData(status, top) || isJobRunning(status, top)) return false;
   if (top.clone !== undefined && top.meta.has('clone-max')) return true;
 
   const parts = listPrimitives(top);
@@ -105,6 +106,7 @@ export function readLayout({ status, cluster }: Schedule, named: readonly string
   const mayMove = ({ id }: Service): boolean => {
     const top = status.resourceById.get(id);
     if (top === undefined || unsettled.has(id) || findObstacle(status, id) !== undefined) return false;
+    if (isIdleJob(status, id)) return true;
     return named.length > 0 ? named.includes(id) : movesByDefault(status, top);
   };
 
@@ -127,7 +129,8 @@ export function readLayout({ status, cluster }: Schedule, named: readonly string
         .flatMap(id => locations.get(id) ?? [])
         .reduce((sum, { node, score }) => sum + (node.name === host ? score : 0), 0);
     const scores = new Map([...loads.keys()].filter(isAllowed).map(host => [host, sumScores(host)]));
-    return { id: leader.id, services, weight: services.length, hosts, scores };
+    const weight = services.filter(id => !isJob(status, id)).length;
+    return { id: leader.id, services, weight, hosts, scores };
   });
   return { loads, movables };
 }

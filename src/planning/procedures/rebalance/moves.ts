@@ -11,6 +11,7 @@ import { element } from '../../../core/xml/element.ts';
 import { formatNames } from '../../names.ts';
 import { findService, listHostsOf } from '../copies.ts';
 import { replaceLocations } from '../holds.ts';
+import { isIdleJob } from '../idle-jobs.ts';
 import { lookAhead } from '../outlook.ts';
 import { applyStage, type Stage } from '../stage.ts';
 import { identifyMove, listHostsAfter, type Move, proposeMoves } from './balance.ts';
@@ -57,7 +58,9 @@ function rehearse(input: ScheduleInput, before: Schedule, moves: readonly Move[]
 
   // A fence device is no service. It has no clients, and the cluster can move it to the emptier host.
   const listServiceChanges = (schedules: readonly Schedule[]) =>
-    listChanges(schedules).filter(({ resource }) => findService(status, resource) !== undefined);
+    listChanges(schedules).filter(
+      ({ resource }) => findService(status, resource) !== undefined && !isIdleJob(before.status, resource),
+    );
   const isIntended = ({ resource, node }: { readonly resource: string; readonly node: string }): boolean => {
     const move = byService.get(findServiceId(status, resource));
     return move !== undefined && (node === move.from || node === move.to);
