@@ -10,6 +10,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'agents-manual': 1.5,
   'broken-host': 2,
   causes: 1.5,
+  copies: 1.5,
   'crashed-corosync': 0.5,
   'database-manual': 5,
   dlm: 0.5,
@@ -125,6 +126,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/crmsh/setup src/core/corosync', 'setup adopt start-and-stop remote-commands adopt-remotes'],
   ['src/crmsh/hosts src/system/ssh', 'sudo setup restore'],
   ['src/crmsh/procedures src/planning', 'procedures restore roll drill'],
+  ['src/planning/procedures/deploy src/planning/procedures/rebalance', 'copies procedures'],
   ['src/crmsh/agents src/planning/agents', 'slow-unit agents-manual'],
   ['src/crmsh', 'first-cluster agents-manual git'],
   [
