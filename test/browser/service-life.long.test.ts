@@ -27,13 +27,19 @@ async function runUntilGone({ cluster }: Scene, sign: Locator): Promise<void> {
   cluster.run(30_000);
 }
 
-async function addService(scene: Scene, { isStateless }: { readonly isStateless: boolean }): Promise<void> {
-  const { page } = scene;
+/** Returns the function that fills a further field. */
+async function openForm(page: Page) {
   const fill = (label: string, text: string) => page.getByLabel(label, { exact: true }).fill(text);
   await goTo(page, 'Overview');
   await press(page, 'Add a service');
   await press(page, /^Your own application/);
   await fill('Systemd unit', 'shop');
+  return fill;
+}
+
+async function addService(scene: Scene, { isStateless }: { readonly isStateless: boolean }): Promise<void> {
+  const { page } = scene;
+  const fill = await openForm(page);
   await fill('Address', '192.0.2.9');
   if (isStateless) await page.getByRole('radio', { name: /^Yes/ }).check();
   await fill('URL to check', 'http://127.0.0.1:8080/');
@@ -101,6 +107,35 @@ async function operateAndDelete(scene: Scene): Promise<void> {
   await deleteService(scene, { typesName: true });
 }
 
+async function scaleAndDelete(scene: Scene): Promise<void> {
+  const { page, cluster } = scene;
+  // The deletion before this scene has left its stops in the list.
+  scene.takeActions();
+
+  const fill = await openForm(page);
+  await page.getByText('More settings').click();
+  await fill('Copies', '1');
+  await fill('New variable', 'GREETING');
+  await press(page, 'Add the variable');
+  await fill('Variable GREETING', 'good day');
+  await press(page, 'Next');
+  await press(page, 'Show the plan');
+  await press(page, 'Commit, interrupting nothing');
+  await runUntilGone(scene, page.getByRole('dialog'));
+  assert.match(formatText(cluster.status.cib), /env-GREETING="good day"/);
+  assert.deepEqual(scene.takeActions(), ['start shop-unit']);
+
+  await openPanel(page);
+  await press(page, 'Copies…');
+  await page.getByRole('spinbutton', { name: 'Copies' }).fill('2');
+  await press(page, 'Show the plan');
+  await commit(scene);
+  assert.deepEqual(scene.takeActions(), ['start shop-unit']);
+  assert.equal(cluster.locate('shop-unit').length, 2);
+
+  await deleteService(scene, { typesName: true });
+}
+
 test('the life of a service in the page', { skip, timeout: 900_000 }, async context => {
   const cluster = new HealingCluster('');
   cluster.run(60_000);
@@ -121,6 +156,7 @@ test('the life of a service in the page', { skip, timeout: 900_000 }, async cont
       'Restart and Move of a stateless service spare the other copies, and Delete leaves nothing',
       operateAndDelete,
     ],
+    ['an application with a variable gets a second copy, and its first one keeps running', scaleAndDelete],
   ])
     await context.test(title, async () => {
       try {
