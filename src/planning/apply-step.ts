@@ -15,6 +15,7 @@ import {
   type CrmObject,
   type Entry,
   getMemberIds,
+  getObjectKey,
   isResource,
   listEntries,
   listObjects,
@@ -56,7 +57,9 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
       : failWith(`there is no ticket ${subject}`);
   const withNodes = addNodeEntries(cib, [...(isNodeVerb(verb) ? [subject] : []), ...(node ? [node] : [])]);
   const objects = listObjects(withNodes);
-  const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
+  const isSubject = (candidate: CrmObject): boolean =>
+    candidate.id === subject || (verb === 'delete' && getObjectKey(candidate) === subject);
+  const object = objects.find(candidate => isSubject(candidate) && acceptsVerb(candidate, verb));
   // A deleted resource whose stop has failed is only in the history.
   if (object === undefined && (verb === 'cleanup' || verb === 'refresh') && hasHistory(cib, subject))
     return { cib };
@@ -68,7 +71,7 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
     return failWith(`${subject} is not a promotable clone`);
   if (verb === 'retry') return checkRetry(cib, subject);
   if (isAttributeVerb(verb)) return { cib: setAttribute(withNodes, object, verb) };
-  if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
+  if (verb === 'delete') return { cib: removeObjects(cib, [getObjectKey(object)]).cib };
   if (verb === 'clear')
     return {
       cib: replaceEntries(

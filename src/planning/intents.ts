@@ -22,10 +22,10 @@ export function listChangedObjects(cib: XmlElement, changed: XmlElement): readon
   const index = (document: XmlElement) =>
     new Map(listObjects(document).map(object => [getObjectKey(object), object]));
   const [oldObjects, newObjects] = [index(cib), index(changed)];
-  return [...new Map([...oldObjects, ...newObjects])].flatMap(([key, { kind, id }]) => {
+  return [...new Map([...oldObjects, ...newObjects]).keys()].flatMap(key => {
     const [before, after] = [oldObjects.get(key), newObjects.get(key)];
     if (before !== undefined && after !== undefined && isEqualTree(before.element, after.element)) return [];
-    return { id: kind === 'node' ? `node ${id}` : id, before, after };
+    return { id: key, before, after };
   });
 }
 

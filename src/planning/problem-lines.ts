@@ -10,7 +10,8 @@ export function addLines(text: string, problems: readonly ChangeProblem[]): read
   const statements = new Map(listStatements(text).map(statement => [statement.id, statement]));
   return problems.map(problem => {
     const { line, object = '', message } = problem;
-    const statement = statements.get(object) ?? statements.get(`node ${object}`);
+    const statement =
+      statements.get(object) ?? statements.get(`node ${object}`) ?? statements.get(`acl_target ${object}`);
     if (line !== undefined || statement === undefined) return problem;
 
     // The head of a statement has the id and the agent, which a message names for any fault.

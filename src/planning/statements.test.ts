@@ -19,3 +19,17 @@ test('a difference has whole statements with their comments', () => {
     ],
   );
 });
+
+test('a user and a node have the key of their object, also with the name of a resource', () => {
+  const statements = [
+    'primitive web Dummy',
+    'acl_target web view',
+    'acl_target "AD\\ann b" view',
+    'xml <acl_target id="db" name="x"/>',
+    'xml <node id="1" uname="web"/>',
+  ];
+  assert.deepEqual(
+    compareTexts({ base: '', text: statements.join('\n') }).map(({ id }) => id),
+    ['web', 'acl_target web', 'acl_target AD\\ann b', 'acl_target db', 'node web'],
+  );
+});

@@ -5,7 +5,7 @@ export interface Difference {
   readonly id: string;
   readonly before: string;
   readonly after: string;
-  /** In a plan and in the changes since a draft began: the names of the hidden values that change, if there are any. */
+  /** The names of the hidden values that change. A plan omits an empty list; in the record of events, an absent one is unknown. */
   readonly changedSecrets?: readonly string[] | undefined;
 }
 
@@ -42,11 +42,24 @@ export function splitStatements(text: string): ReadonlyMap<string, string> {
   return statements;
 }
 
+/** The name of an account can have a space or a backslash, and then has quotes. */
+const USER = /^acl_target[\s\\]+(?:"(?<quoted>(?:[^"\\]|\\.)*)"|(?<plain>\S+))/;
+
+/** The key of the object, as from `getObjectKey`: a node or a user can have the name of a resource. */
 function readId(statement: string): string {
   const [keyword = '', first = '', second = ''] = statement.split(/[\s\\]+/, 3);
-  if (keyword === 'xml') return /\sid="([^"]*)"/.exec(statement)?.[1] ?? first;
+  if (keyword === 'xml') return readXmlId(statement, first);
+
+  const user = USER.exec(statement)?.groups;
+  if (user !== undefined) return `acl_target ${user.plain ?? user.quoted?.replace(/\\(["\\])/g, '$1')}`;
   if (keyword === 'node') return `node ${first.endsWith(':') ? second : first}`;
   return keyword === 'fencing_topology' ? keyword : first.replace(/:$/, '');
+}
+
+function readXmlId(statement: string, tag: string): string {
+  const id = /\sid="([^"]*)"/.exec(statement)?.[1] ?? tag;
+  if (tag === '<node') return `node ${/\suname="([^"]*)"/.exec(statement)?.[1] ?? id}`;
+  return tag === '<acl_target' ? `acl_target ${id}` : id;
 }
 
 export function compareTexts({ base, text }: DraftText): readonly Difference[] {

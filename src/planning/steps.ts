@@ -31,7 +31,7 @@ export type Verb = (typeof VERBS)[number];
 
 export interface Step {
   readonly verb: Verb;
-  /** Id of the resource or ticket, or name of the node. `delete` accepts any object, and `capacity` only `memory`. */
+  /** Id of the resource or ticket, or name of the node. `delete` accepts any object, a user as `acl_target NAME`, and `capacity` only `memory`. */
   readonly subject: string;
   /** The node for `move`, `ban`, `restart`, `cleanup`, `refresh` and `capacity`. */
   readonly node?: string | undefined;
@@ -93,7 +93,8 @@ export function formatStep(step: Step): string {
     (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;
   if (role !== undefined)
     return `crm_resource --${verb} --promoted -r ${subject} -N ${node}${lifetime ? ` --lifetime ${lifetime}` : ''}`;
-  return ['crm', level, verb, subject, node, lifetime].filter(Boolean).join(' ');
+  const word = subject.includes(' ') ? `'${subject}'` : subject;
+  return ['crm', level, verb, word, node, lifetime].filter(Boolean).join(' ');
 }
 
 /** Reads `move web node2`, with or without `crm resource` or `crm node` before it. */

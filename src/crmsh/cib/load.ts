@@ -7,7 +7,7 @@ import { Draft } from '../../core/crm-language/draft.ts';
 import { applyStatements, type LoadMethod } from '../../core/crm-language/edit/apply-statements.ts';
 import { removeObjects } from '../../core/crm-language/edit/remove-objects.ts';
 import { PLAIN_STYLE } from '../../core/crm-language/format/style.ts';
-import { listObjects } from '../../core/crm-language/objects.ts';
+import { getObjectKey, listObjects } from '../../core/crm-language/objects.ts';
 import type { ParsedStatement } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 import { COMMENT, type XmlElement } from '../../core/xml/element.ts';
@@ -195,21 +195,21 @@ async function changeText(
   if (newText === text) return true;
   const originalCib = draft.cib;
   const selection = selectObjects(draft, isXml ? selectionWords.slice(1) : selectionWords);
-  const selectedIds = 'missingIds' in selection ? [] : [...selection.objects].map(object => object.id);
+  const selectedKeys = 'missingIds' in selection ? [] : [...selection.objects].map(getObjectKey);
   const problems = await loadText(session, draft, { text: newText, isXml, method: 'edit' });
   if (problems.length > 0) return reportProblems(session, problems, 'edited text');
-  const definedIds = listDefinedIds(originalCib, newText);
-  const deletedIds = selectedIds.filter(id => !definedIds.has(id));
-  if (deletedIds.length > 0) draft.cib = removeObjects(draft.cib, deletedIds).cib;
+  const definedKeys = listDefinedKeys(originalCib, newText);
+  const deletedKeys = selectedKeys.filter(key => !definedKeys.has(key));
+  if (deletedKeys.length > 0) draft.cib = removeObjects(draft.cib, deletedKeys).cib;
   return true;
 }
 
-/** Ids of all objects that a text defines, and the names of all nodes. */
-function listDefinedIds(cib: XmlElement, text: string): ReadonlySet<string> {
+/** The keys of all objects that a text defines, and of all nodes. */
+function listDefinedKeys(cib: XmlElement, text: string): ReadonlySet<string> {
   const draft = new Draft(cib);
   if (text.trimStart().startsWith('<')) loadXml(draft, text, 'replace');
   else draft.load(text, 'replace');
-  return new Set(listObjects(draft.cib).map(object => object.id));
+  return new Set(listObjects(draft.cib).map(getObjectKey));
 }
 
 function runFilter(session: Session, program: string, text: string): Promise<string | Failure> {

@@ -59,3 +59,19 @@ test('an old password comes from the saved CIBs of the node, and is never printe
   assert.doesNotMatch(output, /first|second/);
   assert.match(readConfiguration(), /passwd=first/);
 });
+
+test('the deletion of a user, and its undo, leave the resource with that name', async context => {
+  const { crm, cluster, readConfiguration } = createProcedureBench(
+    context,
+    `${define('fake=a')}; role view read xpath:/cib; acl_target mail view`,
+  );
+  const before = readConfiguration();
+  const { status, errors } = await crm("configure delete 'acl_target mail'");
+  assert.equal(status, 0, errors);
+  assert.match(readConfiguration(), /primitive mail/);
+  assert.doesNotMatch(readConfiguration(), /acl_target/);
+
+  cluster.run(5000);
+  assert.equal((await crm('configure undo')).status, 0);
+  assert.equal(readConfiguration(), before);
+});

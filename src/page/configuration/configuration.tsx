@@ -1,6 +1,7 @@
 /** The whole configuration. A change of it is a draft. */
 
 import type { DragEvent, ReactNode } from 'react';
+import { getObjectKey } from '../../core/crm-language/objects.ts';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import { type Draft, draftStore } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
@@ -141,7 +142,7 @@ function Constraints(): ReactNode {
     if (kind !== 'order' && kind !== 'colocation') return [];
     return references.slice(1).map((to, i) => ({ from: references[i] ?? '', to, text: `${kind} ${id}` }));
   });
-  const kinds = new Map(objects.map(({ id, kind, agent }) => [id, agent || kind]));
+  const kinds = new Map(objects.map(object => [getObjectKey(object), object.agent || object.kind]));
   const nodes = [...new Set(edges.flatMap(({ from, to }) => [from, to]))].map(id => ({
     id,
     text: id,

@@ -44,7 +44,7 @@ async function complete(context: CompletionContext): Promise<CompletionResult | 
   let line = doc.lineAt(pos);
   while (line.number > 1 && doc.line(line.number - 1).text.endsWith('\\')) line = doc.line(line.number - 1);
   const options = await listCandidates(doc.sliceString(line.from, pos), {
-    ids: [...splitStatements(doc.toString()).keys()].map(id => id.replace(/^node /, '')),
+    ids: [...splitStatements(doc.toString()).keys()].map(id => id.replace(/^(?:node|acl_target) /, '')),
     listAgents: () => backend.request<readonly string[]>('GET agents').catch(() => []),
     readAgent: name =>
       backend.request<Agent>(`GET agents/${encodeURIComponent(name)}`).catch(() => undefined),

@@ -25,8 +25,8 @@ function formatGrant(cib: XmlElement, user: string): string {
 
   return [
     ...(hasRole ? [] : [`crm configure role ${ADMINISTRATOR_ROLE} write xpath:/cib`]),
-    // An account has only one `acl_target`.
-    ...(child(acls, 'acl_target', user) === undefined ? [] : [`crm configure delete ${account}`]),
+    // An account has only one `acl_target`. Its name alone could also be that of a resource, such as `postgres`.
+    ...(child(acls, 'acl_target', user) === undefined ? [] : [`crm configure delete 'acl_target ${user}'`]),
     `crm configure acl_target ${account} ${ADMINISTRATOR_ROLE}`,
   ].join(' && ');
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createCib } from '../../../playground/example.ts';
 import { formatXml } from '../../xml/format.ts';
 import { parseXml } from '../../xml/parse.ts';
-import { listObjects } from '../objects.ts';
+import { getObjectKey, listObjects } from '../objects.ts';
 import { getAttributeValue } from './attribute-values.ts';
 import { removeObjects } from './remove-objects.ts';
 
@@ -46,4 +46,32 @@ for (const [title, containers, ids, expected] of [
       stopped.map(({ id }) => id),
       expected,
     );
+  });
+
+const NAMESAKES = `node 1: db
+primitive db Dummy
+primitive web Dummy
+location near web 5: db
+role view read xpath:/cib
+acl_target db view
+acl_target ann view
+node far:remote
+primitive far ocf:pacemaker:remote`;
+
+for (const [name, expected] of [
+  ['db', ['db']],
+  ['acl_target db', ['acl_target db']],
+  ['node db', ['node db', 'near']],
+  ['ann', ['acl_target ann']],
+  ['far', ['node far', 'far']],
+] as const)
+  test(`among objects with one name, "${name}" deletes ${expected.join(' and ')}`, () => {
+    const cib = createCib(NAMESAKES);
+    const result = removeObjects(cib, [name]);
+    const [before, after] = [cib, result.cib].map(version => listObjects(version).map(getObjectKey));
+    assert.deepEqual(
+      before.filter(key => !after.includes(key)),
+      expected,
+    );
+    assert.deepEqual(result.missingIds, []);
   });

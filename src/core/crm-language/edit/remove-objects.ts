@@ -38,14 +38,11 @@ export interface RemovalResult {
 /**
  * Deletes objects and all references to them. Constraints that need the reference are deleted, too, and so are containers
  * and tags that become empty. The members of a deleted container are kept, and its constraints and its stop then apply to each of them.
+ * `ids` can also have keys, such as `acl_target web`.
  */
 export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalResult {
   const objects = listObjects(cib);
-  const named = objects.filter(({ id }) => ids.includes(id));
-  // A user with the name of another object is deleted only when that object no longer exists.
-  const isShadowed = (object: CrmObject) =>
-    object.kind === 'acl_target' && named.some(other => other !== object && other.id === object.id);
-  const deletedKeys = new Set(named.filter(object => !isShadowed(object)).map(getObjectKey));
+  const deletedKeys = new Set(ids.flatMap(id => findNamedObjects(objects, id)).map(getObjectKey));
   const dependents: CrmObject[] = [];
   let entries = listEntries(passOnConstraints(passOnStops(cib, objects, ids), objects, ids)).filter(
     entry => entry.kind === 'other' || !deletedKeys.has(getObjectKey(entry)),
@@ -62,8 +59,20 @@ export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalR
       return [];
     });
   } while (deletedKeys.size > previousCount);
-  const missingIds = ids.filter(id => !objects.some(object => object.id === id));
+  const missingIds = ids.filter(id => findNamedObjects(objects, id).length === 0);
   return { cib: replaceEntries(cib, entries), dependents, missingIds };
+}
+
+/** A node or a user can have the name of another object. Their id then means that object, and only their key means them. */
+function findNamedObjects(objects: readonly CrmObject[], name: string): readonly CrmObject[] {
+  const namesakes = objects.filter(({ id }) => id === name);
+  const owner = objects.find(object => getObjectKey(object) === name);
+  if (owner === undefined) return namesakes.slice(0, 1);
+
+  // A remote node exists only by the resource of its connection.
+  const isRemoteNode = ({ kind, element }: CrmObject): boolean =>
+    kind === 'node' && attribute(element, 'type') === 'remote';
+  return [owner, ...namesakes.filter(isRemoteNode)];
 }
 
 /** Otherwise the deletion of a stopped group would start its members, each on a node of its own. */
