@@ -53,7 +53,8 @@ const DECISION = open({
 export type Decision = TypeOf<typeof DECISION>;
 
 /** An object of the configuration in crm syntax, without secrets. A new object has no `before`, a deleted one no `after`. */
-const DIFFERENCE = open({ id: TEXT, before: TEXT, after: TEXT });
+/** `changedSecrets` has the names of the hidden values that have changed. Without it, each one that both texts have may have. */
+const DIFFERENCE = open({ id: TEXT, before: TEXT, after: TEXT, changedSecrets: optional(NAMES) });
 
 const OPERATION = open({ resource: TEXT, operation: TEXT, node: TEXT });
 /** The user, and the program and node that the user has worked with. */

@@ -22,10 +22,11 @@ export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
 /** The release that has recorded a change may have hidden fewer secrets. */
 export function hideInEvent(event: ClusterEvent): ClusterEvent {
   if (event.kind !== 'configuration') return event;
-  const differences = event.differences.map(({ id, before, after }) => ({
+  const differences = event.differences.map(({ id, before, after, changedSecrets }) => ({
     id,
     before: hideForDisplay(before),
     after: hideForDisplay(after),
+    ...(changedSecrets !== undefined && { changedSecrets }),
   }));
   return { ...event, differences, summaries: event.summaries.map(summary => hideForDisplay(summary)) };
 }

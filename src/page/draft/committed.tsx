@@ -46,7 +46,7 @@ export function Committed({ plan, lastEvent, provisional }: CommittedProps): Rea
         {plan.differences.length > 0 && (
           <footer>
             Changed: {formatNames(plan.differences.map(({ id }) => id))}.
-            <UndoButton differences={plan.differences} />
+            <UndoButton differences={plan.differences.map(part => ({ changedSecrets: [], ...part }))} />
           </footer>
         )}
       </Sheet>

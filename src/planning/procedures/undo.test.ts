@@ -12,7 +12,7 @@ import { undoDifferences } from './undo.ts';
 const toLines = (text: string) => text.replaceAll(';', '\n');
 
 /** Each text is the whole configuration: before the change, after it, and now. */
-function undo(before: string, after: string, present = after) {
+function reverse(before: string, after: string, present = after) {
   const replace = (cib, text) => applyChange(cib, { text: toLines(text) }, instant(0)).cib;
   const first = createCib(toLines(before));
   const second = replace(first, after);
@@ -22,7 +22,11 @@ function undo(before: string, after: string, present = after) {
     identity: { user: 'root' },
     origin: 'a',
   });
-  const result = undoDifferences(replace(second, present), differences);
+  return undoDifferences(replace(second, present), differences);
+}
+
+function undo(...texts: Parameters<typeof reverse>): string {
+  const result = reverse(...texts);
   return isExpectedFailure(result) ? result.message : formatText(result.cib);
 }
 
@@ -123,6 +127,30 @@ test('undo refuses a change that it cannot take back without the loss of a later
   assert.match(undo(`${A} params passwd=p`, 'primitive b Dummy'), /passwd: the value is hidden/);
   assert.match(undo(`${A} params passwd=p`, `${A} params passwd=q`), /has set a password/);
   assert.match(undoDifferences(createCib(A), []).message, /too large/);
+});
+
+const CHAT = 'alert chat /bin/chat to "https://chat.example/one"';
+
+test('the undo of a deleted recipient does not store the other URL of its host twice', () =>
+  assert.match(undo(`${CHAT} to "https://chat.example/two"`, CHAT), /recipient: the value is hidden/));
+
+for (const [title, before, after, count] of [
+  ['another parameter', `${A} params passwd=p x=1`, `${A} params passwd=p x=2`, 0],
+  ['a first password', `${A} params x=1`, `${A} params x=1 passwd=p`, 0],
+  ['a further password', `${A} params passwd=p`, `${A} params passwd=p token=t`, 0],
+  ['a recipient on another host', CHAT, `${CHAT} to "https://pager.example/two"`, 0],
+  ['a password and another parameter', `${A} params passwd=p x=1`, `${A} params passwd=q x=2`, 1],
+] as const)
+  test(`the undo of ${title} ${count === 0 ? 'does not warn' : 'warns'} that a password stays`, () => {
+    const result = reverse(before, after);
+    assert.ok(!isExpectedFailure(result));
+    assert.equal(result.warnings?.length ?? 0, count);
+  });
+
+test('an undo warns of a password if the record does not say whether it has changed', () => {
+  const [before, after] = [1, 2].map(x => `${A} params passwd=****** x=${x}`);
+  const { warnings } = undoDifferences(createCib(`${A} params passwd=p x=2`), [{ id: 'a', before, after }]);
+  assert.match(warnings[0], /passwords of a stay/);
 });
 
 test("an undo leaves an agent's constraint, which keeps old data from a promotion", () => {

@@ -102,6 +102,12 @@ export function listExactDifferences(older: XmlElement, newer: XmlElement): read
 export const hasHiddenValues = (differences: readonly Difference[]): boolean =>
   differences.some(({ before, after }) => `${before}${after}`.includes(HIDDEN_VALUE));
 
+/** An undo deletes a password that the change has added, and is refused for one that it has deleted. */
+const mayHaveChangedSecret = ({ before, after, changedSecrets }: Difference): boolean =>
+  changedSecrets === undefined
+    ? before.includes(HIDDEN_VALUE) && after.includes(HIDDEN_VALUE)
+    : changedSecrets.length > 0;
+
 /**
  * Sets each value that the change has touched back, unless a later change has touched it, too: that is a problem, and nothing
  * is changed. Returns the same CIB if the change has been taken back already. `areExact`: from `listExactDifferences`.
@@ -136,7 +142,7 @@ export function undoDifferences(
 
   const result = keepTokens(cib, reversal.cib);
   if (areExact || !hasHiddenValues(differences)) return result.warnings.length > 0 ? result : reversal;
-  const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
+  const ids = differences.filter(mayHaveChangedSecret).map(({ id }) => id);
   const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)
     ? failWith('the change has set a password or a command line, and the record of events has neither')

@@ -258,6 +258,7 @@ test('the plan of an undo warns of a kept password, and of a deleted ticket cons
   assert.deepEqual((await planUndoOf('primitive mail ocf:test:Echo params word=jo passwd=one')).warnings, []);
   const account = await planUndoOf('primitive mail ocf:test:Echo params word=al passwd=two');
   assert.match(account.warnings[0].message, /passwords of mail stay/);
+  assert.deepEqual((await planUndoOf('primitive mail ocf:test:Echo params word=cy passwd=two')).warnings, []);
   const ticket = await planUndoOf('rsc_ticket guard east: mail');
   assert.equal(ticket.risks[0].kind, 'protection');
   assert.match(ticket.risks[0].message, /two sites/);

@@ -54,3 +54,33 @@ test('a hidden value that could be either of two is refused', () => {
   assert.equal(after, before);
   assert.match(problems[0].message, /several stored values/);
 });
+
+const CHAT = 'alert a "/bin/true" to "https://chat.example/s3c1"';
+
+for (const [title, text, earlier] of [
+  [
+    'recipient',
+    CHAT,
+    'alert a "/bin/true" to "https://chat.example/******" to "https://chat.example/******"',
+  ],
+  [
+    'recipient with a timeout',
+    CHAT,
+    'alert a "/bin/true" to "https://chat.example/******" to { "https://chat.example/******" meta timeout=9s }',
+  ],
+  ['set', 'primitive a Dummy params 1: passwd=s3c2', TWO_SETS.replace(/s3c\d/g, '******')],
+])
+  test(`the mask of a deleted ${title} does not get the secret of the remaining one`, () => {
+    const { before, after, problems } = reload(text, () => earlier);
+    assert.equal(after, before);
+    assert.match(problems[0].message, /no stored value/);
+  });
+
+test('a moved recipient with a new timeout keeps its URL beside an unchanged one on its host', () => {
+  const { after } = reload(
+    'alert a "/bin/true" to { "https://chat.example/s3c1" meta timeout=1s } to "https://chat.example/s3c2"',
+    () =>
+      'alert a "/bin/true" to { "https://chat.example/******" meta timeout=2s } to { "https://chat.example/******" meta timeout=1s }',
+  );
+  assert.match(after, /s3c2.*timeout=2s.*s3c1.*timeout=1s/s);
+});

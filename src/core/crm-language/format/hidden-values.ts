@@ -156,12 +156,18 @@ function findOldUrls(
     other => hideRecipient(getValue(other)) === hidden && !writtenUrls.includes(getValue(other)),
   );
 
-  const isAlike = (other: XmlElement): boolean => describeSettings(other) === describeSettings(recipient);
-  const [alike, oldAlike] = [twins.filter(isAlike), oldTwins.filter(isAlike)];
-  const selectByOrder = (present: readonly XmlElement[], stored: readonly XmlElement[]) =>
-    present.length === stored.length ? stored[present.indexOf(recipient)] : undefined;
-  const match = selectByOrder(alike, oldAlike) ?? selectByOrder(twins, oldTwins);
-  return [...new Set((match === undefined ? oldTwins : [match]).map(getValue))];
+  const listAlike = (twin: XmlElement, all: readonly XmlElement[]) =>
+    all.filter(other => describeSettings(other) === describeSettings(twin));
+  const isPaired = (twin: XmlElement): boolean =>
+    listAlike(twin, twins).length === listAlike(twin, oldTwins).length;
+  const selectRivals = (all: readonly XmlElement[]) =>
+    isPaired(recipient) ? listAlike(recipient, all) : all.filter(twin => !isPaired(twin));
+  const [rivals, stored] = [selectRivals(twins), selectRivals(oldTwins)];
+
+  // After the deletion of a channel, an earlier text has one mask too many. It would get the URL of the other channel.
+  if (rivals.length > stored.length) return [];
+  const matches = stored.filter((_, i) => rivals.length < stored.length || rivals[i] === recipient);
+  return [...new Set(matches.map(getValue))];
 }
 
 /** The distinct values that the element may have had: that with its id, else that at its place, else all with its name. */
@@ -170,17 +176,20 @@ function findOldValues(
   values: readonly PlacedValue[],
   oldValues: readonly PlacedValue[],
 ): readonly string[] {
-  const namesakes = oldValues.filter(
-    old => old.element.name === element.name && attribute(old.element, 'name') === attribute(element, 'name'),
-  );
+  const isNamesake = ({ element: other }: PlacedValue): boolean =>
+    other.name === element.name && attribute(other, 'name') === attribute(element, 'name');
+  const namesakes = oldValues.filter(isNamesake);
   const place = values.find(value => value.element === element)?.place;
   const twins = values.filter(value => value.place === place).map(value => value.element);
   const oldTwins = namesakes.filter(old => old.place === place);
   const id = idOf(element);
+
+  // After the deletion of a set, an earlier text has one mask too many. It would get the password of the other set.
+  const masks = values.filter(value => isNamesake(value) && isMasked(getValue(value.element)));
   const candidates = [
     namesakes.filter(old => id !== undefined && idOf(old.element) === id),
-    oldTwins.length === twins.length ? oldTwins.filter((_, index) => twins[index] === element) : oldTwins,
-    namesakes,
+    oldTwins.filter((_, index) => oldTwins.length === twins.length && twins[index] === element),
+    ...(masks.length > namesakes.length ? [] : [oldTwins, namesakes]),
   ].find(matches => matches.length > 0);
   return [...new Set(candidates?.flatMap(old => attribute(old.element, 'value') ?? []))];
 }
@@ -215,10 +224,14 @@ export function indexSecrets(parent: XmlElement): ReadonlyMap<string, string> {
   return new Map([...byName].map(([name, values]) => [name, JSON.stringify(values.map(read))]));
 }
 
-/** The names of the secrets that both versions of an element have, with different values. */
+/** The names of the secrets that both versions of an element have, with different values. A further one with that name is no change. */
 export function listChangedSecrets(before: XmlElement, after: XmlElement): readonly string[] {
   const old = indexSecrets(before);
-  return [...indexSecrets(after)].flatMap(([name, secrets]) =>
+  const differing = [...indexSecrets(after)].flatMap(([name, secrets]) =>
     (old.get(name) ?? secrets) === secrets ? [] : name,
   );
+  if (differing.length === 0) return [];
+
+  const remaining = indexSecrets(restoreHiddenValues(hideValues(before, SECRECY), after).element);
+  return differing.filter(name => remaining.get(name) !== old.get(name));
 }

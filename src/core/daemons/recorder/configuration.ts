@@ -7,7 +7,12 @@ import {
 } from '../../cib/deletion-request.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatConfiguration } from '../../crm-language/format/format-configuration.ts';
-import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts';
+import {
+  hideValues,
+  indexSecrets,
+  listChangedSecrets,
+  SECRECY,
+} from '../../crm-language/format/hidden-values.ts';
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
 import type { EventOfKind, Fact, FactOfKind } from '../../events/event.ts';
 import { describeScore } from '../../events/sentences.ts';
@@ -105,10 +110,11 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const hiddenBefore = hideValues(before.cib, SECRECY);
   const hiddenAfter = hideValues(after.cib, SECRECY);
   const hasTooMany = changes.length > MAX_DIFFERENCES;
-  const differences = (hasTooMany ? changes.slice(0, MAX_SUMMARIES) : changes).map(({ key }) => ({
-    id: key,
-    before: formatStatement(hiddenBefore, key),
-    after: formatStatement(hiddenAfter, key),
+  const differences = (hasTooMany ? changes.slice(0, MAX_SUMMARIES) : changes).map(change => ({
+    id: change.key,
+    before: formatStatement(hiddenBefore, change.key),
+    after: formatStatement(hiddenAfter, change.key),
+    ...describeSecrets(change),
   }));
   const summaries = differences
     .slice(0, MAX_SUMMARIES)
@@ -132,6 +138,12 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
     ...scores,
     ...(drop !== undefined && { isDrop: true, summaries: [drop] }),
   };
+}
+
+/** Two masks look the same, so an undo cannot find out whether it leaves a password of the change behind. */
+function describeSecrets({ old, current }: ObjectChange): { readonly changedSecrets?: readonly string[] } {
+  if (old === undefined || current === undefined || indexSecrets(old.element).size === 0) return {};
+  return { changedSecrets: listChangedSecrets(old.element, current.element) };
 }
 
 const describeWriter = ({ identity, origin, isByCluster }: ConfigurationWrite) => ({
