@@ -4,10 +4,10 @@ import type { ReactNode } from 'react';
 import type { Token } from '../core/api/inventory.ts';
 import { LIMIT_ROLE } from '../core/cib/access/permissions.ts';
 import { formatRole, ROLE_NAMES, ROLES, type RoleName } from '../core/crm-language/acl-roles.ts';
-import { splitStatements } from '../planning/statements.ts';
-import { propose } from './data/draft.ts';
+import { getObjectKey } from '../core/crm-language/objects.ts';
+import { showEdit } from './data/draft.ts';
 import { backend, useConfigurationVersion, useLive } from './data/live.ts';
-import { usePlanner, useRequest } from './data/queries.ts';
+import { usePlanner, useRequest, useSnapshot } from './data/queries.ts';
 import { StepButton } from './overview/actions.tsx';
 import { Command } from './parts/command.tsx';
 import { Button, Choice, Empty, Field, Pending, Sheet, State, Table, Title } from './parts/controls.tsx';
@@ -58,14 +58,14 @@ function Users(): ReactNode {
         <Empty>No user has a role.</Empty>
       ) : (
         <Table columns={['User or group', 'Roles', '']}>
-          {users.map(({ id, references }) => (
-            <tr key={id}>
+          {users.map(({ kind, id, references }) => (
+            <tr key={`${kind} ${id}`}>
               <th scope="row">{id}</th>
               <td>{references.join(', ')}</td>
               <td>
                 <span className="actions">
                   <Permitted to="give-access">
-                    <StepButton verb="delete" subject={id} />
+                    <StepButton verb="delete" subject={getObjectKey({ kind, id })} />
                   </Permitted>
                 </span>
               </td>
@@ -87,8 +87,9 @@ const ROLE_OPTIONS = ROLE_NAMES.map(name => [name, name] as const);
 function UserDialog(): ReactNode {
   const self = useLive().login?.user ?? '';
   const hasRoles = useHasRoles();
-  const submit = async (user: string, role: RoleName): Promise<void> => {
-    const existing = splitStatements(await backend.query('text', 'crm'));
+  const { answer: shown, error } = useSnapshot();
+  const submit = (user: string, role: RoleName): Promise<void> => {
+    const existing = new Set(shown?.objects.map(getObjectKey));
     // The administrator who enables ACLs must keep the access.
     const keepsAccess = hasRoles || ['root', 'hacluster'].includes(self);
     const targets = new Map<string, RoleName>([
@@ -98,23 +99,24 @@ function UserDialog(): ReactNode {
     const roles = [...new Set(targets.values())]
       .filter(id => !existing.has(id))
       .map(id => formatRole(id, { id, description: ROLES[id].summary }));
-    propose({
-      update: [
-        ...roles,
-        ...[...targets].map(target => `acl_target ${target.join(' ')}`),
-        ...(hasRoles ? [] : ['property enable-acl=true']),
-      ].join('\n'),
-    });
+    const statements = [
+      ...roles,
+      ...[...targets].map(target => `acl_target ${target.join(' ')}`),
+      ...(hasRoles ? [] : ['property enable-acl=true']),
+    ];
+    return showEdit({ update: statements.join('\n') }, shown);
   };
   return (
     <Dialog
       title="Give a role"
       manual="operating/security.md#acls"
       action="Add to draft"
+      isWaiting={shown === undefined}
       onSubmit={({ user = '', role }) => submit(user, role as RoleName)}
     >
       <Field name="user" label="User" required pattern="\S+" />
       <Choice name="role" label="Role" options={ROLE_OPTIONS} />
+      {error !== undefined && <Pending error={error} />}
       {!hasRoles && (
         <p className="hint">This enables ACLs: other members of haclient without a role lose their access.</p>
       )}

@@ -3,7 +3,7 @@ import { Bell, BookOpen, Fence, KeyRound, LogOut, Play } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { AccessPage } from './access.tsx';
 import { AlertsPage } from './alerts.tsx';
-import { restoreDraft } from './data/draft.ts';
+import { dropSavedDraft, restoreDraft } from './data/draft.ts';
 import { publish, setBackend, showFailure, useLive } from './data/live.ts';
 import { connect, disconnect, server, watchConnection } from './data/server.ts';
 import { FencingPage } from './fencing.tsx';
@@ -21,7 +21,7 @@ const PAGES: readonly PageEntry[] = [
 async function logOut(): Promise<void> {
   await server.request('POST logout');
   disconnect();
-  sessionStorage.clear();
+  dropSavedDraft();
   location.reload();
 }
 

@@ -198,7 +198,7 @@ test('the form of the options sets, changes and deletes values', () => {
     scene.edit({ options: { kind: 'op_defaults', values: { timeout: '1min' } } }),
     'op_defaults op-options: timeout=1min',
   );
-  assert.equal(scene.planner.options({ kind: 'rsc_defaults' })['resource-stickiness'], '100');
+  assert.equal(scene.planner.snapshot({}).options.rsc_defaults['resource-stickiness'], '100');
 });
 
 test('the form of the operations keeps the values that it does not show', () => {

@@ -1,5 +1,6 @@
 /** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
 
+import { expectDefined } from '../core/base/assert.ts';
 import { formatElapsed } from '../core/base/duration-text.ts';
 import { memoize } from '../core/base/memoize.ts';
 import { listAbsences, type Precision, type RecordedAbsence } from '../core/events/absences.ts';
@@ -107,13 +108,30 @@ function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
   return groups;
 }
 
+/** The groups by the id of their entry. */
+function indexGroups(events: readonly ClusterEvent[]): ReadonlyMap<number, Group> {
+  const groups = new Map<number, Group>();
+  let id = 0;
+  for (const group of groupEvents(events)) {
+    id = Math.max(id + 1, group.first.order);
+    groups.set(id, group);
+  }
+  return groups;
+}
+
+/** The ids of the entries that begin with each event. A failed result can begin a transition, and has an entry of its own, too. */
+export const indexEntryIds = (
+  events: readonly ClusterEvent[],
+): ReadonlyMap<ClusterEvent, readonly number[]> => {
+  const groups = indexGroups(events);
+  return Map.groupBy(groups.keys(), id => expectDefined(groups.get(id), 'group').first);
+};
+
 export function listEntries(events: readonly ClusterEvent[]): readonly JournalEntry[] {
   const absences = new Map(listAbsences(events).map(absence => [absence.end, absence]));
   const downtimes = Map.groupBy(absences.has(undefined) ? listDowntimes(events) : [], ({ cause }) => cause);
-  let id = 0;
-  return groupEvents(events).map(group => {
+  return [...indexGroups(events)].map(([id, group]) => {
     const { first } = group;
-    id = Math.max(id + 1, first.order);
     const down = (group.isTransition ? group.events : [first])
       .flatMap(event => downtimes.get(event) ?? [])
       .map(({ resource, from, firstOrder }) => ({

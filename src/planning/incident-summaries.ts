@@ -10,6 +10,7 @@ import {
   listCountedAbsences,
   listTroubles,
 } from '../core/events/trouble.ts';
+import { indexEntryIds } from './history-entries.ts';
 
 /** `routine`: nothing has failed. `open`: the cluster is still at work, or a service or a node has not returned. */
 export const INCIDENT_STATES = ['routine', 'open', 'resolved'] as const;
@@ -20,6 +21,8 @@ export interface IncidentSummary {
   readonly time: string;
   /** Its entries in the history begin at this id. */
   readonly firstId: number;
+  /** Incidents can overlap, so a range would not do. */
+  readonly entryIds: readonly number[];
   readonly state: (typeof INCIDENT_STATES)[number];
   /** The first fault, or else the first cause. */
   readonly title: string;
@@ -41,8 +44,9 @@ const MAX_INCIDENTS = 200;
 const formatTime = (time: number): string => new Date(time).toISOString();
 
 /** The oldest first. The output of agents is left out: not every reader may see it. */
-export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly IncidentSummary[] =>
-  listRecordedIncidents(events.filter(({ kind }) => kind !== 'output'))
+export function summarizeIncidents(events: readonly ClusterEvent[]): readonly IncidentSummary[] {
+  const entryIds = indexEntryIds(events);
+  return listRecordedIncidents(events.filter(({ kind }) => kind !== 'output'))
     .slice(-MAX_INCIDENTS)
     .map((incident): IncidentSummary => {
       const { causes, decisions, actions, absences } = describeIncident(incident);
@@ -50,6 +54,7 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
         id: incident.events[0]?.id ?? '',
         time: formatTime(incident.begin),
         firstId: incident.events[0]?.order ?? 0,
+        entryIds: incident.events.flatMap(event => entryIds.get(event) ?? []),
         state:
           listTroubles(incident).length === 0
             ? 'routine'
@@ -75,3 +80,4 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
       };
     })
     .filter(({ causes, decisions, actions }) => causes.length + decisions.length + actions.length > 0);
+}

@@ -1,5 +1,5 @@
 /** The page without a server: the real daemons in a simulated world, or an opened CIB. */
-import { Pause, Play, Power, Unplug } from 'lucide-react';
+import { ArrowLeft, Pause, Play, Power, Unplug } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { child, type XmlElement } from '../core/xml/element.ts';
 import { commitStore, draftStore } from '../page/data/draft.ts';
@@ -98,7 +98,18 @@ function Playground(): ReactNode {
       </Sheet>
     </div>
   );
-  return <Frame key={number} toolbar={toolbar} />;
+  // A saved file has no server beside it.
+  const wayBack = location.protocol !== 'file:' && (
+    <a href="./">
+      <ArrowLeft />
+      Back to the cluster
+    </a>
+  );
+  return (
+    <Frame key={number} toolbar={toolbar}>
+      {wayBack}
+    </Frame>
+  );
 }
 
 interface SimulationProps {

@@ -530,4 +530,9 @@ async function loseServer({ page, demo }: Scene): Promise<void> {
     .getByRole('link', { name: `${demo.nodes[0]} was fenced` })
     .first()
     .waitFor();
+
+  // A draft can have a typed password, so the storage of the first node keeps no copy.
+  await page.route(`${origin}/empty`, route => route.fulfill({ contentType: 'text/html', body: '' }));
+  await page.goto(`${origin}/empty`);
+  assert.equal(await page.evaluate('sessionStorage.length'), 0);
 }

@@ -301,6 +301,22 @@ async function readHistory({ page, simulation, settle }: Scene): Promise<void> {
   await region(page, 'What happened').getByText('pannier was lost').waitFor();
   assert.equal(await loss.locator('.symbol.running').count(), 1);
   await check(page, 'incidents');
+
+  // The story follows the chosen event.
+  await events
+    .getByText(/ledger/)
+    .last()
+    .click();
+  await incidents
+    .getByRole('button', { name: /ledger/ })
+    .and(page.locator('[aria-current="true"]'))
+    .waitFor();
+  assert.doesNotMatch(await region(page, 'Story').textContent(), /pannier was lost/);
+  await events.getByText('pannier was fenced').click();
+  await region(page, 'Story')
+    .getByText(/pannier was lost/)
+    .first()
+    .waitFor();
 }
 
 async function fenceNode({ page }: Scene): Promise<void> {

@@ -3,9 +3,9 @@ import { type ReactNode, useState } from 'react';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import type { Mask } from '../../planning/import-masks.ts';
 import { formatNames } from '../../planning/names.ts';
-import { draftStore, showEdit } from '../data/draft.ts';
+import { showEdit } from '../data/draft.ts';
 import { backend } from '../data/live.ts';
-import { usePlanner } from '../data/queries.ts';
+import { usePlanner, useSnapshot } from '../data/queries.ts';
 import { Choice, Field } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 
@@ -20,8 +20,9 @@ const formatPlace = ({ name, object }: Mask): string => `${name} of ${object}`;
 
 function ImportDialog({ file }: { readonly file: string }): ReactNode {
   const [isReplacing, setReplacing] = useState(false);
-  const imported = { file, text: draftStore.get()?.text };
-  const { answer: masks, error } = usePlanner('masks', imported);
+  const { answer: shown, error: snapshotError } = useSnapshot();
+  const imported = { file, text: shown?.draft.text };
+  const { answer: masks, error = snapshotError } = usePlanner('masks', shown && imported);
   const { missing = [], kept = [] } = Object.groupBy(masks ?? [], mask =>
     mask.isMissing ? 'missing' : 'kept',
   );
@@ -29,7 +30,7 @@ function ImportDialog({ file }: { readonly file: string }): ReactNode {
   const submit = async (fields: Partial<Record<string, string>>): Promise<void> => {
     const values = missing.map((_, i) => fields[i] ?? '');
     const text = missing.length === 0 ? file : await backend.query('fillMasks', { ...imported, values });
-    await showEdit(isReplacing ? { text } : { update: text });
+    await showEdit(isReplacing ? { text } : { update: text }, shown);
   };
   return (
     <Dialog

@@ -1,10 +1,8 @@
 /** Forms for the usual constraints and clones. */
 import { type ReactNode, useState } from 'react';
 import { splitStatements } from '../../planning/statements.ts';
-import { draftStore, showEdit } from '../data/draft.ts';
-import { usePlanner } from '../data/queries.ts';
-import { useDraft } from '../draft/draft.tsx';
-import { addObjects } from '../draft/forms/add.tsx';
+import { showEdit } from '../data/draft.ts';
+import { useSnapshot } from '../data/queries.ts';
 import { GroupDialog } from '../draft/forms/group.tsx';
 import { Choice, Field, MenuButton, Pending, Sheet } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
@@ -125,8 +123,8 @@ export const Relations = (): ReactNode => (
 );
 
 function RelationDialog({ keyword, summary, page, fields, format }: Relation): ReactNode {
-  const { answer: objects, error } = usePlanner('objects', { text: draftStore.get()?.text });
-  const { answer: draft } = useDraft();
+  const { answer: shown, error } = useSnapshot();
+  const { objects, draft } = shown ?? {};
   const [chosen, setChosen] = useState<Readonly<Record<string, string>>>({});
   const choices = Object.entries(fields).map(([label, source]) => {
     if (source === 'name') return { label, value: chosen[label] ?? '' };
@@ -146,7 +144,7 @@ function RelationDialog({ keyword, summary, page, fields, format }: Relation): R
       manual={page}
       action={existing === undefined ? 'Add to draft' : 'Replace in draft'}
       isWaiting={draft === undefined}
-      onSubmit={() => (existing === undefined ? addObjects(text) : showEdit({ update: text }))}
+      onSubmit={() => showEdit(existing === undefined ? { create: text } : { update: text }, shown)}
     >
       {choices.map(({ options, ...field }) => {
         const onChange = ({ target }: { readonly target: { readonly value: string } }) =>

@@ -3,7 +3,7 @@ import type { ChangeProblem } from '../../planning/change.ts';
 import type { Conflict } from '../../planning/draft-merge.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Plan } from '../../planning/plan.ts';
-import type { Argument } from '../../planning/planner.ts';
+import type { Argument, Result } from '../../planning/planner.ts';
 import { compareRevisions, type SecretRevision } from '../../planning/secret-revisions.ts';
 import {
   applyDifferences,
@@ -45,6 +45,14 @@ export const commitStore = new Store<{
 
 const KEY = 'draft';
 
+let stopSaving: (() => void) | undefined;
+
+/** Deletes the saved draft, which can have a typed password, and saves no further one. Call it before the tab leaves this server. */
+export function dropSavedDraft(): void {
+  stopSaving?.();
+  sessionStorage.removeItem(KEY);
+}
+
 /** Another node has another storage: the draft travels in the fragment of the address, which no server receives. */
 export const exportDraft = (): string =>
   draftStore.get() === null ? '' : `#${new URLSearchParams({ [KEY]: JSON.stringify(draftStore.get()) })}`;
@@ -52,7 +60,7 @@ export const exportDraft = (): string =>
 export function restoreDraft(): void {
   const text = new URLSearchParams(location.hash.slice(1)).get(KEY) ?? sessionStorage.getItem(KEY);
   history.replaceState(null, '', `${location.pathname}${location.search}`);
-  draftStore.subscribe(() => sessionStorage.setItem(KEY, JSON.stringify(draftStore.get())));
+  stopSaving = draftStore.subscribe(() => sessionStorage.setItem(KEY, JSON.stringify(draftStore.get())));
   // A link could have a false base, which would hide differences. Without its version, the draft is merged again.
   const draft: Draft | null = JSON.parse(text ?? 'null');
   draftStore.set(draft && { ...draft, version: 'unknown' });
@@ -120,7 +128,7 @@ async function readDraft(): Promise<Draft> {
 let queue: Promise<unknown> = Promise.resolve();
 
 /** Changes of the draft wait for the worker, and each must start from the result of the previous one. */
-function enqueue(change: () => Promise<void>): Promise<void> {
+function enqueue<Value>(change: () => Promise<Value>): Promise<Value> {
   const result = queue.then(change);
   queue = result.catch(() => undefined);
   return result;
@@ -132,7 +140,23 @@ export const followCluster = (): Promise<void> =>
     if (draftStore.get() !== null) draftStore.set(draft);
   });
 
-export const editDraft = (change: Argument<'edit'>): Promise<void> => enqueue(() => applyEdit(change));
+/** A draft, with the configuration on which it is based. */
+export type Snapshot = Result<'snapshot'> & { readonly draft: Draft };
+
+async function readSnapshot(): Promise<Snapshot> {
+  const draft = await readDraft();
+  const snapshot = await backend.query('snapshot', { text: draft.text });
+  return snapshot.version === draft.version ? { ...snapshot, draft } : readSnapshot();
+}
+
+export const takeSnapshot = (): Promise<Snapshot> => enqueue(readSnapshot);
+
+/**
+ * A dialog passes the snapshot that it has shown. Its change is made there, and then merged with the commits since, like an edit of the
+ * text. Made to the present configuration, a whole list of members would delete the one that a colleague has added meanwhile.
+ */
+export const editDraft = (change: Argument<'edit'>, shown?: Snapshot): Promise<void> =>
+  enqueue(() => applyEdit(change, shown));
 
 /** The change is applied to the draft, which can have an error of its own. Its lines are not those of a file or a form. */
 async function describeRefusal(
@@ -140,7 +164,7 @@ async function describeRefusal(
   change: Argument<'edit'>,
   problem: ChangeProblem,
 ): Promise<string> {
-  const { problems } = await backend.query('edit', { text: draft.text });
+  const { problems } = await backend.query('edit', { text: draft.text, configuration: change.configuration });
   const [own] = change.text === undefined ? problems : [];
   if (own === undefined)
     return `${problem.line === undefined ? 'Not possible' : `Line ${problem.line}`}: ${problem.message}`;
@@ -149,15 +173,16 @@ async function describeRefusal(
   return `Your draft has an error${place}: ${own.message}. Correct or discard the draft first.`;
 }
 
-async function applyEdit(change: Argument<'edit'>): Promise<void> {
-  const draft = await readDraft();
+async function applyEdit(given: Argument<'edit'>, shown: Snapshot | undefined): Promise<void> {
+  const draft = shown?.draft ?? (await readDraft());
+  const change = { ...given, configuration: shown?.configuration };
   const {
     text,
-    version,
     problems: [problem],
     warnings,
+    ...present
   } = await backend.query('edit', { text: draft.text, ...change });
-  if (version !== draft.version) return applyEdit(change);
+  if (shown === undefined && present.version !== draft.version) return applyEdit(given, shown);
   if (problem !== undefined) throw new Error(await describeRefusal(draft, change, problem));
 
   const steps = new Map(
@@ -168,12 +193,12 @@ async function applyEdit(change: Argument<'edit'>): Promise<void> {
     steps: [...(earlier?.steps ?? []), ...(change.steps ?? [])],
     warnings: [...(earlier?.warnings ?? []), ...warnings.map(({ message }) => message)],
   };
-  draftStore.set({ ...draft, text, steps: [...steps.values()], origin });
+  draftStore.set(await rebase({ ...draft, text, steps: [...steps.values()], origin }, present));
 }
 
 /** Adds a change to the draft, and shows the plan. Rejects if the change is not possible. */
-export const showEdit = (change: Argument<'edit'>): Promise<void> =>
-  editDraft(change).then(() => select({ page: 'draft', view: '' }));
+export const showEdit = (change: Argument<'edit'>, shown?: Snapshot): Promise<void> =>
+  editDraft(change, shown).then(() => select({ page: 'draft', view: '' }));
 
 export const propose = (change: Argument<'edit'>): void => showFailure(showEdit(change));
 

@@ -2,6 +2,7 @@
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Argument, Kind, Result } from '../../planning/planner.ts';
+import { type Snapshot, takeSnapshot } from './draft.ts';
 import { backend, type RequestOptions, useConfigurationVersion, useLive } from './live.ts';
 
 export interface Reply<Answer> {
@@ -49,7 +50,7 @@ function useLoaded<Answer>(
 }
 
 /** These answers do not depend on the status. */
-const CONFIGURATION_KINDS: readonly Kind[] = ['edit', 'objects', 'options', 'text'];
+const CONFIGURATION_KINDS: readonly Kind[] = ['edit', 'objects', 'text'];
 
 /** Queries the scheduler. Without an argument, there is no answer. */
 export function usePlanner<Name extends Kind>(
@@ -71,6 +72,18 @@ export function useRequest<Answer>(
   return useLoaded(key, `${revision} ${useLive().connection}`, () =>
     backend.request<Answer>(line ?? '', options),
   );
+}
+
+/** The draft at the time when a dialog opened. It stays the same, whatever other users commit. Pass it to `showEdit`. */
+export function useSnapshot(): Reply<Snapshot> {
+  const [reply, setReply] = useState<Reply<Snapshot>>({});
+  useEffect(() => {
+    takeSnapshot().then(
+      answer => setReply({ answer }),
+      (error: Error) => setReply({ error: error.message }),
+    );
+  }, []);
+  return reply;
 }
 
 export const useHistory = (): Reply<readonly JournalEntry[]> => useRequest('GET history', useLive().revision);

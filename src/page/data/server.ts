@@ -3,7 +3,7 @@
 import type { Login } from '../../core/api/inventory.ts';
 import { applyChange } from '../../core/health/change.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
-import { exportDraft } from './draft.ts';
+import { dropSavedDraft, exportDraft } from './draft.ts';
 import { type Backend, type Live, live, NoAnswerError, publish, type RequestOptions } from './live.ts';
 import type { WorkerReply, WorkerRequest } from './worker.ts';
 
@@ -150,5 +150,6 @@ async function switchNode(): Promise<void> {
   isLeaving = true;
   const url = new URL(`/${location.search}${exportDraft()}`, origin);
   url.searchParams.set('key', ticket);
+  dropSavedDraft();
   location.replace(url);
 }

@@ -19,13 +19,19 @@ interface Choice {
   readonly selected: IncidentSummary | undefined;
 }
 
-/** The incidents that match the filter. Without a choice, the last fault is selected. */
-export function chooseIncident(all: readonly IncidentSummary[], { filter, incident }: Selection): Choice {
+/** The incidents that match the filter. A chosen event selects its own incident, or none. Without a choice, the last fault is selected. */
+export function chooseIncident(
+  all: readonly IncidentSummary[],
+  { filter, incident, event }: Selection,
+): Choice {
   const incidents = all.filter(({ title, causes, decisions, actions }) =>
     `${title} ${causes} ${decisions} ${actions.map(({ text }) => text)}`
       .toLowerCase()
       .includes(filter.toLowerCase()),
   );
+  if (event !== '')
+    return { incidents, selected: all.find(({ entryIds }) => entryIds.includes(Number(event))) };
+
   const selected =
     incidents.find(({ id }) => id === incident) ??
     incidents.findLast(({ state }) => state !== 'routine') ??

@@ -5,9 +5,9 @@ import { flushSync } from 'react-dom';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { DEFAULT_LIFETIME_MS, formatStep, isTicketVerb, type Step, type Verb } from '../../planning/steps.ts';
-import { propose } from '../data/draft.ts';
+import { propose, showEdit } from '../data/draft.ts';
 import { backend, live, NoAnswerError, notice, useLive } from '../data/live.ts';
-import { usePlanner } from '../data/queries.ts';
+import { usePlanner, useSnapshot } from '../data/queries.ts';
 import { type Selection, select, useSelection } from '../data/selection.ts';
 import { Command } from '../parts/command.tsx';
 import { Button, Choice, Field, Pending } from '../parts/controls.tsx';
@@ -122,13 +122,14 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
     .filter(({ name, state }) => state === 'online' && isThere(name) === (verb === 'ban'))
     .map(({ name }) => name);
   const { node: selected } = useSelection();
+  const { answer: shown } = useSnapshot();
   return (
     <Dialog
       title={`${TITLES[verb]} ${role === undefined ? '' : 'the primary of '}${subject}`}
       manual="operating/maintenance.md#move-one-service"
       action="Show the plan"
       onSubmit={({ node, lifetime }) =>
-        propose({ steps: [{ verb, subject, node, role, lifetimeMs: Number(lifetime) }] })
+        showEdit({ steps: [{ verb, subject, node, role, lifetimeMs: Number(lifetime) }] }, shown)
       }
     >
       <Choice

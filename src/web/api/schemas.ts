@@ -153,10 +153,7 @@ export const DIFFERENCES = z.array(
     id: z.string(),
     before: z.string(),
     after: z.string(),
-    changedSecrets: z
-      .array(z.string())
-      .optional()
-      .describe('In a plan: the names of the hidden values that change'),
+    changedSecrets: z.array(z.string()).optional().describe('The names of the hidden values that change'),
   }),
 );
 
@@ -258,6 +255,7 @@ export const INCIDENT = z.strictObject({
   id: z.string(),
   time: z.string(),
   firstId: z.int().describe('Its entries in the history begin at this id'),
+  entryIds: z.array(z.int()).describe('The ids of all its entries in the history'),
   state: z
     .enum(INCIDENT_STATES)
     .describe('routine: nothing has failed. open: a service or node has not returned'),

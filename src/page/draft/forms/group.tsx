@@ -1,13 +1,14 @@
 /** The form for a new group, or for the members of an existing one. */
 import { type ReactNode, useState } from 'react';
-import { draftStore, showEdit } from '../../data/draft.ts';
-import { usePlanner } from '../../data/queries.ts';
+import { showEdit } from '../../data/draft.ts';
+import { useSnapshot } from '../../data/queries.ts';
 import { Button, Choice, Field, Pending } from '../../parts/controls.tsx';
 import { Dialog } from '../../parts/dialog.tsx';
 import { addObjects } from './add.tsx';
 
 export function GroupDialog({ group }: { readonly group?: string }): ReactNode {
-  const { answer: objects, error } = usePlanner('objects', { text: draftStore.get()?.text });
+  const { answer: shown, error } = useSnapshot();
+  const objects = shown?.objects;
   const [edited, setMembers] = useState<readonly string[]>();
   const containers = objects?.filter(({ kind }) => /^(?:group|clone|ms|bundle)$/.test(kind)) ?? [];
   const members = edited ?? containers.find(({ id }) => id === group)?.references ?? [];
@@ -21,7 +22,7 @@ export function GroupDialog({ group }: { readonly group?: string }): ReactNode {
     if (members.length === 0) return Promise.reject(new Error('Add at least one member'));
     return group === undefined
       ? addObjects(`group ${name || suggestion} ${members.join(' ')}`)
-      : showEdit({ members: { group, list: members } });
+      : showEdit({ members: { group, list: members } }, shown);
   };
   return (
     <Dialog

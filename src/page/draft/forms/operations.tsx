@@ -1,8 +1,8 @@
 /** The form for the operations of a primitive. */
 import { type ReactNode, useState } from 'react';
 import type { Operation } from '../../../planning/form-edits.ts';
-import { draftStore, showEdit } from '../../data/draft.ts';
-import { usePlanner } from '../../data/queries.ts';
+import { showEdit } from '../../data/draft.ts';
+import { useSnapshot } from '../../data/queries.ts';
 import { Button, Pending } from '../../parts/controls.tsx';
 import { Dialog } from '../../parts/dialog.tsx';
 
@@ -12,9 +12,9 @@ const FAILURE_POLICIES = ['', 'restart', 'demote', 'block', 'stop', 'standby', '
 const DURATION = '\\d+ *(ms|msec|us|usec|s|sec|m|min|h|hr)?|P\\w+';
 
 export function OperationsDialog({ resource }: { readonly resource: string }): ReactNode {
-  const { answer, error } = usePlanner('objects', { text: draftStore.get()?.text });
+  const { answer: shown, error } = useSnapshot();
   const [edited, setEdited] = useState<readonly Row[]>();
-  const stored = answer?.find(({ id, kind }) => id === resource && kind === 'primitive')?.operations;
+  const stored = shown?.objects.find(({ id, kind }) => id === resource && kind === 'primitive')?.operations;
   const rows = edited ?? stored?.map((operation, key) => ({ key, operation })) ?? [];
   const add = (): void => {
     const name = NAMES.find(other => !rows.some(({ operation }) => operation.name === other)) ?? 'monitor';
@@ -26,9 +26,11 @@ export function OperationsDialog({ resource }: { readonly resource: string }): R
       title={`Operations of ${resource}`}
       manual="reference/options.md#options-of-operations"
       {...(stored !== undefined && { action: 'Show the plan' })}
-      onSubmit={() => showEdit({ operations: { resource, list: rows.map(({ operation }) => operation) } })}
+      onSubmit={() =>
+        showEdit({ operations: { resource, list: rows.map(({ operation }) => operation) } }, shown)
+      }
     >
-      {stored === undefined && <Pending error={error ?? (answer && `${resource} is not a primitive`)} />}
+      {stored === undefined && <Pending error={error ?? (shown && `${resource} is not a primitive`)} />}
       {rows.map(row => (
         <OperationFields
           key={row.key}
@@ -42,7 +44,9 @@ export function OperationsDialog({ resource }: { readonly resource: string }): R
         <p className="hint">Without a monitor, the cluster does not detect a failure of {resource}.</p>
       )}
       <p>
-        <Button onClick={add}>Add an operation</Button>
+        <Button disabled={stored === undefined} onClick={add}>
+          Add an operation
+        </Button>
       </p>
     </Dialog>
   );

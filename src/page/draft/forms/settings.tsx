@@ -1,11 +1,12 @@
 /** Forms for the options of the cluster, the defaults and maintenance. */
 import { type ReactNode, useState } from 'react';
+import { getObjectKey } from '../../../core/crm-language/objects.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import type { OptionScope } from '../../../core/model/options/definition.ts';
 import type { OptionKind } from '../../../planning/form-edits.ts';
-import { draftStore, showEdit } from '../../data/draft.ts';
+import { showEdit } from '../../data/draft.ts';
 import { useLive } from '../../data/live.ts';
-import { usePlanner } from '../../data/queries.ts';
+import { useSnapshot } from '../../data/queries.ts';
 import { Choice, MenuButton, Pending, Sheet } from '../../parts/controls.tsx';
 import { Dialog, dialogStore } from '../../parts/dialog.tsx';
 import { listOptions } from './completion.ts';
@@ -69,9 +70,9 @@ export const Settings = (): ReactNode => (
 );
 
 function OptionsDialog({ kind, scope, title, page, usual }: OptionForm): ReactNode {
-  const { answer, error } = usePlanner('options', { kind, text: draftStore.get()?.text });
+  const { answer: shown, error } = useSnapshot();
   const [values, setValues] = useState<Values>({});
-  const present = Object.entries(answer ?? {}).filter(([name]) => !GENERATED.includes(name));
+  const present = Object.entries(shown?.options[kind] ?? {}).filter(([name]) => !GENERATED.includes(name));
   const parameters = listOptions(scope, [...usual, ...present.map(([name]) => name)]);
   const first = usual.filter(name => parameters.some(parameter => parameter.name === name));
   return (
@@ -79,10 +80,10 @@ function OptionsDialog({ kind, scope, title, page, usual }: OptionForm): ReactNo
       title={title}
       manual={page}
       action="Show the plan"
-      onSubmit={() => showEdit({ options: { kind, values } })}
+      onSubmit={() => showEdit({ options: { kind, values } }, shown)}
     >
       <p className="hint">An empty field has the default.</p>
-      {answer === undefined ? (
+      {shown === undefined ? (
         <Pending error={error} />
       ) : (
         <Parameters
@@ -99,29 +100,29 @@ const CLUSTER = 'cluster';
 
 /** `subject`: `resource ID` or `node NAME`. */
 export function MaintenanceDialog({ subject: first = CLUSTER }: { readonly subject?: string }): ReactNode {
-  const text = draftStore.get()?.text;
-  const { answer: objects, error } = usePlanner('objects', { text });
-  const { answer: options } = usePlanner('options', { kind: 'property', text });
+  const { answer: shown, error } = useSnapshot();
   const [subject, setSubject] = useState(first);
   const { nodes = [], resources = [] } = useLive().overview ?? {};
   const [type, id = ''] = subject.split(' ');
-  const object = objects?.find(other => other.id === id && (other.kind === 'node') === (type === 'node'));
+  const object = shown?.objects.find(other => getObjectKey(other) === (type === 'node' ? subject : id));
   const values = type === 'node' ? object?.parameters : object?.meta;
-  const isOn = isTrue(type === CLUSTER ? options?.['maintenance-mode'] : values?.maintenance);
+  const isOn = isTrue(type === CLUSTER ? shown?.options.property['maintenance-mode'] : values?.maintenance);
   const submit = (): Promise<void> => {
-    if (type === 'node') return showEdit({ steps: [{ verb: isOn ? 'ready' : 'maintenance', subject: id }] });
+    if (type === 'node')
+      return showEdit({ steps: [{ verb: isOn ? 'ready' : 'maintenance', subject: id }] }, shown);
     if (type === CLUSTER)
-      return showEdit({ options: { kind: 'property', values: { 'maintenance-mode': `${!isOn}` } } });
+      return showEdit({ options: { kind: 'property', values: { 'maintenance-mode': `${!isOn}` } } }, shown);
     if (object === undefined) return Promise.reject(new Error(`${id} is not an object of the configuration`));
     const location = { kind: object.kind, object: id, set: 'meta_attributes', name: 'maintenance' };
-    return showEdit({ value: { ...location, text: isOn ? '' : 'true' } });
+    return showEdit({ value: { ...location, text: isOn ? '' : 'true' } }, shown);
   };
-  const configured = new Set(objects?.flatMap(({ kind, id }) => (kind === 'node' ? [] : id)));
+  const configured = new Set(shown?.objects.map(getObjectKey));
   return (
     <Dialog
       title="Maintenance"
       manual="operating/maintenance.md#work-on-one-service"
       action={isOn ? 'End maintenance' : 'Begin maintenance'}
+      isWaiting={shown === undefined}
       onSubmit={submit}
     >
       <Choice
@@ -136,7 +137,7 @@ export function MaintenanceDialog({ subject: first = CLUSTER }: { readonly subje
         ]}
         onChange={({ target }) => setSubject(target.value)}
       />
-      {objects === undefined && <Pending error={error} />}
+      {shown === undefined && <Pending error={error} />}
       <p className="hint">
         In maintenance the services keep running, but the cluster does not monitor, recover or move them. To
         move them away from a node instead, empty the node.
