@@ -148,6 +148,18 @@ const OF_RESOURCES: readonly Row[] = [
     stored: /^location cli-ban-exile-on-two .*-inf: two$/m,
   },
   {
+    title: 'Copies: another number',
+    objects: `${define('worker')}\nclone workers worker meta clone-max=1`,
+    fill: async (page, dialog) => {
+      await openInPanel(page, 'workers', 'Copies…');
+      await dialog.getByLabel('Copies', { exact: true }).fill('2');
+    },
+    theirs: { steps: [{ verb: 'scale', subject: 'workers', copies: 3 }] },
+    action: SHOW,
+    conflict: 'clone-max of workers',
+    stored: /^clone workers .*clone-max=3/m,
+  },
+  {
     title: 'Delete an active resource: a new parameter',
     objects: define('doomed'),
     fill: async (page, dialog) => {

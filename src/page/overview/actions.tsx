@@ -144,24 +144,29 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
   );
 }
 
-const ScaleDialog = ({ subject, copies }: Step): ReactNode => (
-  <Dialog
-    title={`Copies of ${subject}`}
-    manual="operating/own-application.md#run-several-copies"
-    action="Show the plan"
-    onSubmit={({ number }) => propose({ steps: [{ verb: 'scale', subject, copies: Number(number) }] })}
-  >
-    <Field
-      name="number"
-      label="Copies"
-      hint="The other copies are not restarted."
-      type="number"
-      min={1}
-      required
-      defaultValue={copies}
-    />
-  </Dialog>
-);
+function ScaleDialog({ subject, copies }: Step): ReactNode {
+  const { answer: shown } = useSnapshot();
+  return (
+    <Dialog
+      title={`Copies of ${subject}`}
+      manual="operating/own-application.md#run-several-copies"
+      action="Show the plan"
+      onSubmit={({ number }) =>
+        showEdit({ steps: [{ verb: 'scale', subject, copies: Number(number) }] }, shown)
+      }
+    >
+      <Field
+        name="number"
+        label="Copies"
+        hint="The other copies are not restarted."
+        type="number"
+        min={1}
+        required
+        defaultValue={copies}
+      />
+    </Dialog>
+  );
+}
 
 /** Without an answer the dialog closes, too: a second press could reset the node again. */
 async function commitDanger(step: Step): Promise<void> {
