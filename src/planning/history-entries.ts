@@ -69,10 +69,12 @@ interface Group {
 /** Between results without a decision, which come from a DC of an earlier release. */
 const MAX_PAUSE_MS = 15_000;
 
-const hasOwnEntry = (event: ClusterEvent): boolean =>
-  event.kind === 'result'
-    ? event.outcome !== 'ok'
-    : !/^(?:decision|settled|output|input|check|requested-state|alert)$/.test(event.kind);
+function hasOwnEntry(event: ClusterEvent): boolean {
+  if (event.kind === 'result') return event.outcome !== 'ok';
+  // The good runs of a frequent job would bury all other entries.
+  if (event.kind === 'job') return isProblem(event);
+  return !/^(?:decision|settled|output|input|check|requested-state|alert)$/.test(event.kind);
+}
 
 const isLate = ({ first, events }: Group, { time, durationMs }: Result): boolean =>
   first.kind === 'result' && time - durationMs - (events.at(-1)?.time ?? 0) > MAX_PAUSE_MS;
@@ -205,6 +207,7 @@ function describeSingle(event: ClusterEvent): Description {
         details: `The ${event.operation} ${formatOutcome(event)}`,
       };
     case 'healing':
+    case 'job':
       return { kind: isProblem(event) ? 'failure' : 'node', text };
     case 'weakness':
       return { kind: event.isOver ? 'node' : 'failure', text };

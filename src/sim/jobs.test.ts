@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { RecordedCluster } from '../../test/support/clusters/recorded-cluster.ts';
 import { readJobStates } from '../core/cib/job-states.ts';
+import { listEntries } from '../planning/history-entries.ts';
 import { readCib } from './steered-cluster.ts';
 
 const HOUR_MS = 3_600_000;
@@ -49,6 +50,13 @@ test('a bad run sends one alert and starts no transition, and the next good run 
   sendRun('succeeded');
   assert.deepEqual(listAlerts(60_000), ['resolved']);
   assert.equal(countDecisions(), before);
+
+  const entries = listEntries(cluster.readEvents('node1').filter(({ kind }) => kind === 'job'));
+  assert.deepEqual(
+    entries.map(({ kind }) => kind),
+    ['failure', 'failure'],
+    'the page lists only the bad runs',
+  );
 });
 
 test('the last run and the next due time outlast a restart of all hosts', () => {

@@ -60,6 +60,31 @@ test('services and nodes in the overview', { skip, timeout: 900_000 }, async con
     });
 });
 
+test('the panel of a job has its last run, its next time, and a button to run it', {
+  skip,
+}, async context => {
+  const cluster = new HealingCluster('');
+  cluster.change(`primitive report systemd:report.timer ${MONITOR}\nlocation home report inf: n1`);
+  cluster.run(60_000);
+  const time = Math.floor(cluster.node('n1').clock());
+  const run = { state: 'failed', startedAt: time, endedAt: time, reason: 'report.service has failed' };
+  const report = { resource: 'report', time, activeSince: time, next: time + 3_600_000, run };
+  cluster.node('n1').supervisor.handle({ kind: 'executor-reply', reply: { kind: 'job', report } });
+  cluster.run(5000);
+
+  const page = await openSimulatedPage(context, cluster);
+  await page.getByRole('treegrid').waitFor();
+  await page.keyboard.type('/report\n');
+  await expectFact(page, 'Job', /The last run, .*, failed on n1: report.service has failedNext run: \d/);
+  await inspect(page, 'job');
+
+  await press(page, 'Run now…');
+  await page.getByRole('dialog').getByText('crm service run report', { exact: true }).waitFor();
+  await press(page, 'Run');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.deepEqual(await page.pageErrors(), []);
+});
+
 const findFact = (page: Page, title: string): Locator => page.locator(`.facts dt:text-is("${title}") + dd`);
 
 const expectFact = (page: Page, title: string, hasText: RegExp): Promise<void> =>

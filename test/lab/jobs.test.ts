@@ -207,7 +207,7 @@ async function runByHand(site: Site): Promise<void> {
   site.setMode('bad');
   assert.match(await site.run('! crm service run bills'), /has failed \(exit-code\) with exit status 3/);
   assert.match(await site.run('crm resource log bills'), /no such customer/);
-  assert.match(await site.run('! crm_mon -s'), /The run of bills on node\d .* has failed/);
+  assert.match(await site.run('crm_mon -s'), /^CLUSTER WARN: The run of bills on node\d .* has failed/);
   await site.expect(`cat ${hosts.sharedFolder}/alerts`, /^open .*The run of bills .* has failed/m);
 
   // A new executor continues to follow the timer.

@@ -84,7 +84,7 @@ export interface WeaknessWatch {
 }
 
 /** The states of all jobs, the events of the record from which they follow, and when those have changed. */
-export interface KnownJobs {
+interface KnownJobs {
   readonly states: JobStates;
   readonly events: readonly ClusterEvent[];
   readonly changedAt: Instant;
