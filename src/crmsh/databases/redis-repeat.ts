@@ -1,5 +1,4 @@
 /** `crm script run redis` on an existing service: the change-over from the distribution's agent, and the hosts that need their set-up. */
-import { randomBytes } from 'node:crypto';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { REDIS } from '../../core/crm-language/recipes/redis.ts';
@@ -8,6 +7,7 @@ import { formatScript } from '../../core/redis/attributes.ts';
 import { formatMark } from '../../core/redis/mark.ts';
 import { findLocationScores } from '../../core/report/simulation/location-scores.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
+import { nameStore } from '../../databases/redis/store-name.ts';
 import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
 import {
   decideChangeOver,
@@ -42,8 +42,6 @@ export interface Subject {
 }
 
 export const nameAddress = ({ id }: Request): string => `${id}-ip`;
-
-export const nameStore = (): string => randomBytes(6).toString('hex');
 
 function readAddress(request: Request): Values {
   const address = request.status.resourceById.get(nameAddress(request));

@@ -6,6 +6,7 @@ import { REDIS } from '../../core/crm-language/recipes/redis.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { AGENT, STOCK_AGENT } from '../../core/redis/attributes.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
+import { nameStore } from '../../databases/redis/store-name.ts';
 import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
 import {
   createRecordRequest,
@@ -14,7 +15,7 @@ import {
 } from '../../planning/procedures/databases/redis-servers.ts';
 import type { Session } from '../session/session.ts';
 import { chooseRedis } from './redis-choice.ts';
-import { nameAddress, nameStore, repeatRedis } from './redis-repeat.ts';
+import { nameAddress, repeatRedis } from './redis-repeat.ts';
 import type { Request } from './request.ts';
 import type { DatabaseKind, Server } from './servers.ts';
 

@@ -9,6 +9,7 @@ import { nameAttributes, SCORES } from '../../core/postgresql/attributes.ts';
 import { type HeldSlot, parseHeldSlots } from '../../core/postgresql/logical-slots.ts';
 import { findRecord } from '../../core/postgresql/record.ts';
 import { listPlannedActions, type PlannedAction } from '../../core/rehearsal/timeline.ts';
+import { findPrimaryNode } from '../../core/report/status/resource-properties.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -81,7 +82,7 @@ export function listPrimaryChanges(input: ScheduleInput, outcome: Outcome): read
 }
 
 const findPrimary = (status: ClusterStatus, { id }: Database): string | undefined =>
-  status.resourceById.get(id)?.children.find(({ role }) => role === 'Promoted')?.activeOn[0]?.name;
+  findPrimaryNode(status.resourceById.get(id));
 
 /** From the changed configuration, so that one change can store the attribute and move the primary. */
 function readMayLose(changed: ClusterStatus, id: string): readonly string[] {

@@ -129,3 +129,7 @@ export function getAllIds(resources: readonly ResourceStatus[]): ReadonlySet<str
 /** Whether the resource is the connection of a guest node, which is not in the configuration. */
 export const isImplicitConnection = ({ meta }: ResourceStatus): boolean =>
   meta.get('internal-rsc') === 'true';
+
+/** The node with the primary of a promotable clone of one primitive. */
+export const findPrimaryNode = (clone: ResourceStatus | undefined): string | undefined =>
+  clone?.children.find(({ role }) => role === 'Promoted')?.activeOn[0]?.name;

@@ -1,11 +1,11 @@
 /** The actions of the agent for Redis. docs/internals/redis.md has their rules. */
-import { randomBytes } from 'node:crypto';
 import { attempt, type Problem } from '../../../agents/action.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
 import { formatState, SCORES } from '../../../core/redis/attributes.ts';
 import { findObstacle, planPromotion } from '../../../core/redis/election.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { Absence, Refusal, Silence } from '../client.ts';
+import { nameStore } from '../store-name.ts';
 import type { Context } from './context.ts';
 import {
   type Hindrance,
@@ -165,11 +165,9 @@ export async function start(context: Context): Result {
 }
 
 async function endProcess(context: Context, noted: ServerProcess, timeoutMs: number): Promise<void> {
-  await stopServerProcess(
-    context,
-    noted,
-    Math.min(timeoutMs - Math.min(KILL_RESERVE_MS, timeoutMs / 2), measurePatienceMs(noted)),
-  );
+  const killReserveMs = Math.min(KILL_RESERVE_MS, timeoutMs / 2);
+  const patienceMs = Math.min(timeoutMs - killReserveMs, measurePatienceMs(noted));
+  await stopServerProcess(context, noted, patienceMs);
 }
 
 export async function stop(context: Context): Result {
@@ -201,7 +199,7 @@ export async function promote(context: Context): Result {
   await writeRecord(
     context,
     first,
-    planPromotion(view, { run: server.info.run_id ?? '', newStore: randomBytes(6).toString('hex') }),
+    planPromotion(view, { run: server.info.run_id ?? '', newStore: nameStore() }),
   );
   const reading = await readCluster(context);
   if (!isPromoted(context, server, reading)) return [OCF.unknownError, 'the record names another primary'];
@@ -215,8 +213,7 @@ export async function promote(context: Context): Result {
 
 export async function demote(context: Context): Result {
   const begunAt = performance.now();
-  const hasFailed = (): boolean =>
-    measurePatienceMs(findServerProcess(context) ?? { pid: 0, startTime: '' }) <= 0;
+  const hasFailed = (): boolean => measurePatienceMs(findServerProcess(context) ?? {}) <= 0;
   const result = await revisit(
     context,
     result => !(result instanceof Silence) || hasFailed(),

@@ -18,7 +18,7 @@ export const noteHindrance = (context: Context, server: ServerProcess, hindrance
   });
 
 /** The time until a silent server has failed. */
-export const measurePatienceMs = ({ silentSince }: ServerProcess): number =>
+export const measurePatienceMs = ({ silentSince }: Pick<ServerProcess, 'silentSince'>): number =>
   silentSince === undefined ? Number.POSITIVE_INFINITY : 1000 * (silentSince + MAX_SILENCE_S - uptime());
 
 export async function publishHindrance(

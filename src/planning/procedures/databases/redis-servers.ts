@@ -8,6 +8,7 @@ import {
   type StoreRecord,
 } from '../../../core/redis/record.ts';
 import type { RedisState } from '../../../core/redis/server-state.ts';
+import { findPrimaryNode } from '../../../core/report/status/resource-properties.ts';
 import { act } from '../decision.ts';
 import type { DatabaseDecision, DatabasePast, Request } from './facts.ts';
 
@@ -30,7 +31,7 @@ export const createRecordRequest = ({ status, server }: Request, record: StoreRe
 });
 
 export const findPromotedNode = ({ status, id }: Request): string | undefined =>
-  status.resourceById.get(id)?.children.find(({ role }) => role === 'Promoted')?.activeOn[0]?.name;
+  findPrimaryNode(status.resourceById.get(id));
 
 /** All hosts need the same one. That of the primary comes first, because the replicas log in there. */
 export function selectSecret(request: Request, servers: readonly RedisServer[]): string | undefined {
