@@ -212,6 +212,7 @@ function compileRecoveryCode(): void {
 /** Calls that always print the same: `bin/launch` prints the saved output without starting Node.js. */
 const CONSTANT_CALLS: readonly (readonly [command: string, argument: string])[] = [
   ['pacemakerd', '--version'],
+  ['pacemakerd', '--features'],
   ['pacemaker-controld', 'version'],
   ['pacemaker-based', 'metadata'],
   ['pacemaker-controld', 'metadata'],

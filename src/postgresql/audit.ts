@@ -2,6 +2,7 @@
 
 import { findRestoreCommand } from './archive-commands.ts';
 import { readClusterFile } from './cluster-file.ts';
+import type { SettingsReader } from './configured-settings.ts';
 import { hasUsableData } from './data-folder.ts';
 import { listMisreadLines, readServerEnvironment, selectUnsaved } from './environment.ts';
 import { lacksRoleInclude } from './hand-start.ts';
@@ -14,9 +15,9 @@ import { listMissingTablespaces } from './tablespaces.ts';
 import { findVariables, listStarters } from './units.ts';
 import { listUnloggedTables } from './unlogged-tables.ts';
 
-export function auditHost(instance: Instance): Audit {
+export function auditHost(instance: Instance, readSetting: SettingsReader): Audit {
   const starters = listStarters(instance);
-  const settings = auditSettings(instance);
+  const settings = auditSettings(instance, readSetting);
   return {
     ...settings,
     starters,

@@ -19,7 +19,7 @@ import { hasUsableData, readControl } from './data-folder.ts';
 import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log, logDecision } from './log.ts';
-import { runProgram } from './programs.ts';
+import { readConfigured, runProgram } from './programs.ts';
 import { query } from './queries.ts';
 import { findPostmaster, reloadServer } from './server.ts';
 import { listLoweredLimits } from './settings-audit.ts';
@@ -199,7 +199,8 @@ export async function inspectClusterSettings(context: Context): Promise<void> {
     .trim()
     .split('\n')
     .map(line => JSON.parse(line));
-  const lowered = unlessUnreadable(() => listLoweredLimits(instance, readControl(instance).limits)) ?? [];
+  const read = (name: string): string => readConfigured(instance, name);
+  const lowered = unlessUnreadable(() => listLoweredLimits(read, readControl(instance).limits)) ?? [];
   const awaitsRestart = pending.filter((name: string) => !lowered.includes(name));
   const harmless = [...ofUsers, ...Object.keys(overridden)];
   const trial = await findUntried(context, { settings: readClusterFile(instance), digest, harmless });

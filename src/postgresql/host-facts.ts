@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import { readProcessFile } from '../system/process-table.ts';
+import { createSettingsReader, type SettingsReader } from './configured-settings.ts';
 import { checkDataFolder } from './data-directory.ts';
 import { hasUsableData, readControl, readMark, readPassword } from './data-folder.ts';
 import { listFolder } from './files.ts';
@@ -32,9 +33,9 @@ const UNSAFE_SETTINGS = {
   max_wal_senders: ['0', '1', '2', '3', '4'],
 };
 
-const listUnsafeSettings = (instance: Instance): readonly string[] =>
+const listUnsafeSettings = (readSetting: SettingsReader): readonly string[] =>
   Object.entries(UNSAFE_SETTINGS).flatMap(([name, values]) => {
-    const value = readConfigured(instance, name);
+    const value = readSetting(name);
     return values.includes(value) ? `${name} = ${value} allows no safe failover: delete that setting` : [];
   });
 
@@ -99,7 +100,11 @@ function inspectArchiving(
   };
 }
 
-export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
+export function inspectCopy(
+  instance: Instance,
+  pgdata: string,
+  readSetting = createSettingsReader(instance),
+): CopyFacts {
   const problems: string[] = [];
   const attempt = <Result>(read: () => Result): Result | undefined => {
     try {
@@ -120,7 +125,7 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
   if (hasData)
     attempt(() => {
       checkDataFolder(instance);
-      problems.push(...listUnsafeSettings(instance));
+      problems.push(...listUnsafeSettings(readSetting));
     });
   const lostAndFound = join(instance.data, 'lost+found');
   if (existsSync(lostAndFound) && unlessUnreadable(() => listFolder(lostAndFound)) === undefined)

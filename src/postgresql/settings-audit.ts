@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
+import type { SettingsReader } from './configured-settings.ts';
 import { type Control, hasUsableData, readControl } from './data-folder.ts';
 import { isRoleFile } from './hand-start.ts';
 import { type Instance, resolveLinks } from './instance.ts';
-import { readConfigured } from './programs.ts';
 import { query } from './queries.ts';
 import { isAgentSettingsFile, REPLICATION_ROLE } from './settings.ts';
 import { unlessUnreadable } from './settings-file.ts';
@@ -85,25 +85,22 @@ function digestSharedLines({ lines }: Files): Digests {
   );
 }
 
-function logsIntoData(instance: Instance): boolean {
-  if (readConfigured(instance, 'logging_collector') !== 'on') return false;
-  const folder = resolveLinks(resolve(instance.data, readConfigured(instance, 'log_directory')));
+function logsIntoData(instance: Instance, read: SettingsReader): boolean {
+  if (read('logging_collector') !== 'on') return false;
+  const folder = resolveLinks(resolve(instance.data, read('log_directory')));
   return `${folder}/`.startsWith(`${instance.data}/`);
 }
 
 /** The limits that the files set lower than the data have them. A start by the agent keeps the higher value. */
-export const listLoweredLimits = (instance: Instance, limits: Control['limits']): readonly string[] =>
-  Object.entries(limits).flatMap(([name, value]) =>
-    Number(readConfigured(instance, name)) < value ? name : [],
-  );
+export const listLoweredLimits = (read: SettingsReader, limits: Control['limits']): readonly string[] =>
+  Object.entries(limits).flatMap(([name, value]) => (Number(read(name)) < value ? name : []));
 
-export function auditSettings(instance: Instance): SettingsAudit {
-  const read = (name: string): string => readConfigured(instance, name);
+export function auditSettings(instance: Instance, read: SettingsReader): SettingsAudit {
   const values = unlessUnreadable(() => EQUAL_SETTINGS.map(name => [name, read(name)] as const));
   // The facts of the copy have the server's error.
   if (values === undefined) return { settings: {}, pendingSettings: [], archives: false };
   const limits = (hasUsableData(instance) && unlessUnreadable(() => readControl(instance).limits)) || {};
-  const loweredLimits = listLoweredLimits(instance, limits);
+  const loweredLimits = listLoweredLimits(read, limits);
   const files = unlessUnreadable(() => queryFiles(instance));
   // Of the options of the agent's command, only a limit can give way to the files.
   const pending = (files?.pending ?? []).filter(({ name, source }) =>
@@ -119,7 +116,7 @@ export function auditSettings(instance: Instance): SettingsAudit {
     pendingSettings: pending.map(({ name }) => name),
     loweredLimits,
     hasSlotName: read('primary_slot_name') !== '',
-    logsIntoData: unlessUnreadable(() => logsIntoData(instance)) === true,
+    logsIntoData: unlessUnreadable(() => logsIntoData(instance, read)) === true,
     archives: values.some(([name, value]) => name === 'archive_mode' && value !== 'off'),
   };
 }

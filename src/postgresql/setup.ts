@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { findRefusal, grantAccess, listSourceAddresses } from './access.ts';
 import { awaitAs, runAsRoot } from './account.ts';
 import { auditHost } from './audit.ts';
+import { createSettingsReader } from './configured-settings.ts';
 import { getSidePath, hasSideFile } from './data-folder.ts';
 import { saveVariables, selectUnsaved } from './environment.ts';
 import { deleteDurably } from './files.ts';
@@ -35,12 +36,13 @@ export async function performSetup(job: SetupJob): Promise<HostFacts> {
   const sources = (await Promise.all((job.routesTo ?? []).map(listSourceAddresses))).flat();
   return awaitAs(instance.account, async () => {
     checkFolder(instance);
-    const copy = inspectCopy(instance, pgdata);
+    const readSetting = createSettingsReader(instance);
+    const copy = inspectCopy(instance, pgdata, readSetting);
     const facts = {
       ...copy,
       problems: job.checksOptions && copy.problems.length === 0 ? listLostOptions(instance) : copy.problems,
       sources,
-      audit: job.audits ? auditHost(instance) : undefined,
+      audit: job.audits ? auditHost(instance, readSetting) : undefined,
       log: job.readsLog ? { path: instance.log, lines: readLogEnd(instance) } : undefined,
       refusal: job.connectsTo && findRefusal(instance, job.connectsTo),
     };

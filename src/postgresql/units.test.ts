@@ -9,6 +9,14 @@ import { disableOwnUnits, findVariables, listStarters } from './units.ts';
 
 const { PATH } = process.env;
 
+/** As `systemctl show` prints it. */
+function formatOutline(name: string, text: string): string {
+  const read = (key: string) => new RegExp(`^${key}=(.*)`, 'm').exec(text)?.[1];
+  const command = read('ExecStartEx')?.replaceAll('\\n', '\n');
+  const start = command === undefined ? '' : `ExecStart={ argv[]=${command} ; }\n`;
+  return `MainPID=${read('MainPID') ?? 0}\n${start}Names=${name}.service\nWants=${read('Wants') ?? ''}\n`;
+}
+
 /** Each unit has the lines for `formatUnitReply`, in which `@@` is the folder of the test. */
 function installUnits(context, db: FakeDatabase, units: Record<string, string>): void {
   for (const [name, text] of Object.entries(units)) {
@@ -21,10 +29,15 @@ function installUnits(context, db: FakeDatabase, units: Record<string, string>):
       .map(name => `${name}.service\n`)
       .join(''),
   );
-  db.setProgram('busctl', 'cat "$(basename "$4")"');
+  const outlines = Object.entries(units).map(([name, text]) => formatOutline(name, text));
+  db.write('outlines', outlines.join('\n'));
+  db.setProgram('busctl', 'basename "$4" >>read-units; cat "$(basename "$4")"');
   db.write('sysconfig', `# KEY=old\nFOLDER="${db.folder}/data/"\nKEY = 'a b'\r\n`);
   db.write('script', `#!/bin/sh\nsu postgres -c 'pg_ctl -D ${db.folder}/data start'`);
-  db.setProgram('systemctl', 'case $1 in list*) cat listed ;; *) echo "$*" >>events ;; esac');
+  db.setProgram(
+    'systemctl',
+    'case $1 in list*) cat listed ;; show) cat outlines ;; *) echo "$*" >>events ;; esac',
+  );
   process.env.PATH = `${db.locate('bin')}:${PATH}`;
   context.after(() => Object.assign(process.env, { PATH }));
 }
@@ -64,6 +77,25 @@ test('the unit whose main process is the server is disabled, and is still known 
   assert.deepEqual(listStarters(instance), [
     { name: 'db.service', isOwn: false, isEnabled: true, dependents: ['shop.service'] },
   ]);
+});
+
+test('only the possible starters, and the units that pull them in, are read whole', context => {
+  const db = new FakeDatabase(context);
+  installUnits(context, db, {
+    db: 'ExecStartEx=/opt/bin/postgres -D@@/data',
+    shop: 'Wants=db.service',
+    ssh: 'MainPID=1\nExecStartEx=/usr/sbin/sshd\nWants=cron.service',
+    cron: '',
+  });
+  listStarters(db.context.instance);
+  assert.match(db.read('read-units'), /^db_2eservice\nshop_2eservice\n/);
+  assert.doesNotMatch(db.read('read-units'), /^(?:ssh|cron)_/m);
+});
+
+test('an empty line in a command does not hide its unit', context => {
+  const db = new FakeDatabase(context);
+  installUnits(context, db, { db: 'ExecStartEx=/opt/bin/postgres -D@@/data \\n\\n -p 5432' });
+  assert.equal(listStarters(db.context.instance)[0]?.name, 'db.service');
 });
 
 test('a stopped server has the variables of its unit, and a unit that stays enabled is an error', context => {

@@ -12,6 +12,7 @@ import { findPostmaster } from './server.ts';
 import type { Starter } from './setup-messages.ts';
 import { expandHome, namesCopy, readSmallFile, STARTS_SERVER } from './start-commands.ts';
 import { disableUnits, isEnabled, readUnits, runSystemctl } from './systemd.ts';
+import { PULLING, selectPossibleStarters } from './unit-search.ts';
 
 const OF_DISTRIBUTION = /^postgresql(?:-?\d+)?(?:@.+)?\.service$/;
 
@@ -21,7 +22,7 @@ function listServices(): readonly string[] {
   const list = (...words: readonly string[]): string =>
     runSystemctl(...words, '--plain', '--no-legend').stdout ?? '';
   const lines = [
-    list('list-units', '--all'),
+    list('list-units', '--all', '--type=service'),
     list('list-unit-files', 'postgresql*'),
     ...listFolder('/etc/systemd/system'),
   ];
@@ -56,9 +57,10 @@ const readDisabled = (instance: Instance): readonly string[] =>
 
 export function listStarters(instance: Instance): readonly Starter[] {
   const debianUnits = instance.debianName === undefined ? [] : [`postgresql@${instance.debianName}.service`];
-  const units = readUnits([...listServices(), ...debianUnits]);
   const postmaster = findPostmaster(instance);
   const disabled = readDisabled(instance);
+  const names = [...new Set([...listServices(), ...debianUnits])];
+  const units = readUnits(selectPossibleStarters(names, { pid: postmaster?.pid, known: disabled }));
   // Debian's postgresql.service follows start.conf.
   const enabled = units.filter(unit => isEnabled(unit) && unit.getText('Id') !== 'postgresql.service');
   const starters = units.flatMap(unit => {
@@ -69,7 +71,7 @@ export function listStarters(instance: Instance): readonly Starter[] {
     const isKnown = isMain || startsData(instance, unit);
     if (!isKnown && !disabled.includes(name)) return [];
     const dependents = enabled
-      .filter(other => ['Wants', 'Requires', 'BindsTo'].some(key => other.list(key).includes(name)))
+      .filter(other => PULLING.some(key => other.list(key).includes(name)))
       .map(other => other.getText('Id'));
     const isIdleServer = isKnown && OF_DISTRIBUTION.test(name) && unit.getText('MainPID') === '0';
     return { name, isOwn: isMain || isIdleServer, isEnabled: isEnabled(unit), dependents };

@@ -114,8 +114,9 @@ const ADMIN_QUERY = { commands: 'dc_lookup nodes pacemakerd', options: 'quiet ba
 export const placeAdminCommand: FindPlace = commandLine =>
   matches(commandLine, ADMIN_QUERY) ? 'daemon-in-zone' : 'process';
 
+/** `--list` can wait for an agent. The query of the process then shares that call: see `fencer/device-queries.ts`. */
 const FENCER_QUERY = {
-  commands: 'list-registered history last',
+  commands: 'list list-registered history last',
   options: 'as-node-id quiet verbose output-as',
 };
 

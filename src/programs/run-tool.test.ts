@@ -67,7 +67,7 @@ for (const [reason, lines] of Object.entries({
     'crm_resource -r web --ban',
     'crm_resource -C -r web -M',
   ],
-  'waits for another node or an agent': ['crmadmin -S node2', 'stonith_admin -l node2', 'stonith_admin -I'],
+  'waits for another node or an agent': ['crmadmin -S node2', 'stonith_admin -Q power', 'stonith_admin -I'],
   'changes something, and its client can give up': [
     'stonith_admin -F node2',
     'stonith_admin -L -B node2',

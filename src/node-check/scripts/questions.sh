@@ -200,7 +200,8 @@ ask_metadata() {
   if text=$(echo action=metadata | PYTHONDONTWRITEBYTECODE=1 OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=1 OCF_ROOT=$4 PATH=$5 \
     OCF_RESOURCE_PROVIDER=$2 OCF_RESOURCE_TYPE=$3 OCF_RESOURCE_INSTANCE=$3 "$1" ${2:+meta-data}); then
     case $text in
-      *'<resource-agent'*'<actions>'*) printf 'passed <actions>%s\n' "${text#*<actions>}" && return ;;
+      # With the shortest prefix, dash would need 0.2 s for the text of IPaddr2.
+      *'<resource-agent'*'<actions>'*) printf 'passed <actions>%s\n' "${text##*<actions>}" && return ;;
       *'<resource-agent'*) echo passed && return ;;
     esac
   fi
