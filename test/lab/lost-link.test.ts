@@ -50,7 +50,9 @@ testOnHosts(
     context.diagnostic(`warning after ${Date.now() - begin} ms`);
     await expectAlerts(1);
     context.diagnostic(`alert after ${Date.now() - begin} ms`);
-    assert.match(await run('crm cluster health 2>&1'), /WARNING: node1: link 1 to node2 was disconnected/);
+    const health = await run('crm cluster health 2>&1');
+    assert.match(health, /WARNING: node1: link 1 to node2 was disconnected/);
+    assert.match(health, /WARNING: node2: the links 0 and 1 of Corosync share the interface eth0/);
 
     await hosts.executeOnAll('systemctl reload pacemaker');
     await run('crm cluster stop --all && crm cluster start --all');

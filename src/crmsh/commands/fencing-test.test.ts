@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type ClusterFacts, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { formatHeading } from '../../observation/observe.ts';
-import { finishFencingTest, listFencingTargets } from './fencing-test.ts';
+import { finishFencingTest, listFencingTargets, reportFencingTest } from './fencing-test.ts';
 
 interface Situation {
   /** The lines of each host. Default: each device of `power` works on n2 and n3. */
@@ -44,7 +44,7 @@ async function run({
   }));
   const queryStatus = async () =>
     readStatedCluster((queries.length > 0 && situation.laterCluster) || cluster);
-  const ok = await finishFencingTest(session, { nodes, outputs, queryStatus });
+  const ok = reportFencingTest(session, await finishFencingTest(session, { nodes, outputs, queryStatus }));
   return { ok, queries, output: takeOutput(), errors: takeErrors() };
 }
 

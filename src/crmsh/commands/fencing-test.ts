@@ -60,6 +60,12 @@ interface TestedDevice {
   readonly power: Power;
 }
 
+interface FinishedTest extends FencingTest {
+  readonly status: ClusterStatus | undefined;
+  /** By node. */
+  readonly devices: ReadonlyMap<string, readonly TestedDevice[]>;
+}
+
 /** The fencer ends the query earlier, unless `pcmk_status_timeout` is very long. */
 const QUERY_TIMEOUT_SECONDS = 300;
 
@@ -82,7 +88,7 @@ async function queryPower(
       session,
       host,
       { power: probeText(script) },
-      { timeoutSeconds: QUERY_TIMEOUT_SECONDS },
+      { timeoutSeconds: QUERY_TIMEOUT_SECONDS, skipsClock: true },
     );
     // The agent may have run.
     if (failure !== undefined) return { state: 'untested', reason: `${host.name}: ${failure}` };
@@ -183,13 +189,9 @@ function describeDevice({ id, users, power }: TestedDevice): string {
   return `${id} (from ${users.map(({ name }) => name).join(', ')})${remark}`;
 }
 
-async function testNode(
-  session: Session,
-  node: string,
-  test: FencingTest,
-  status: ClusterStatus | undefined,
-): Promise<boolean> {
-  const devices = await testDevices(session, node, test, status);
+function reportNode(session: Session, node: string, test: FinishedTest): boolean {
+  const { status } = test;
+  const devices = test.devices.get(node) ?? [];
   const usable = listWorkingMeans(node, devices, status).flat();
   const working = devices.filter(({ id }) => usable.includes(id));
   const isProven = working.some(({ power }) => power.state === 'on');
@@ -222,11 +224,21 @@ async function testNode(
   return session.error(`${node}: no other node has a working fence device for it`);
 }
 
+/** Queries the power of each node. Prints nothing, so that other checks can run beside it. */
+export async function finishFencingTest(session: Session, test: FencingTest): Promise<FinishedTest> {
+  const devices = new Map<string, readonly TestedDevice[]>();
+  if (listDevices(test.outputs).length === 0) return { ...test, status: undefined, devices };
+
+  const status = await test.queryStatus();
+  for (const node of test.nodes) devices.set(node, await testDevices(session, node, test, status));
+  return { ...test, status, devices };
+}
+
 /**
  * Prints for each node which devices can fence it, and from which other nodes. Returns whether the test has found no fault.
  * Without any device, the check of the cluster's options reports the problem.
  */
-export async function finishFencingTest(session: Session, test: FencingTest): Promise<boolean> {
+export function reportFencingTest(session: Session, test: FinishedTest): boolean {
   if (listDevices(test.outputs).length === 0) return true;
   let ok = true;
   for (const { host, lines } of test.outputs) {
@@ -238,8 +250,7 @@ export async function finishFencingTest(session: Session, test: FencingTest): Pr
     if (!lines.includes('tested'))
       ok = session.error(`${host.name}: the test of the fence devices did not finish`);
   }
-  const status = await test.queryStatus();
   session.writeLine('Fencing, tested now:');
-  for (const node of test.nodes) ok = (await testNode(session, node, test, status)) && ok;
+  for (const node of test.nodes) ok = reportNode(session, node, test) && ok;
   return ok;
 }

@@ -14,19 +14,27 @@ import {
   type Observation,
   observeHost,
   observeHosts,
+  type Probe,
   probeLines,
   probeText,
 } from '../../observation/observe.ts';
 import { selectProbes } from '../../observation/probes.ts';
 import { getWatchdog } from '../../observation/settings-file.ts';
 import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
-import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { COROSYNC_PAUSES } from '../hosts/corosync-pauses.ts';
 import { findRemoteHosts, printFindings } from '../hosts/node-hosts.ts';
 import { type Cause, findSeparationCauses } from '../hosts/separation.ts';
 import { auditDatabases } from '../postgresql/audits.ts';
+import { printRemarks } from '../session/remarks.ts';
 import type { Session } from '../session/session.ts';
-import { createFencingTest, finishFencingTest, listFencingTargets } from './fencing-test.ts';
+import { findFalseRedundancy } from './false-redundancy.ts';
+import {
+  createFencingTest,
+  finishFencingTest,
+  listFencingTargets,
+  reportFencingTest,
+} from './fencing-test.ts';
 import { checkNodes } from './node-checks.ts';
 
 const PROBES = {
@@ -38,7 +46,7 @@ const PROBES = {
   brokenLinks: NODE_PROBES.brokenLinks,
 };
 
-type HostCheck = Observation<typeof PROBES>;
+type HostCheck = Observation<typeof PROBES & { readonly fencing: Probe<readonly string[]> }>;
 
 /** The cluster nodes of the CIB, in the place of those of a damaged corosync.conf. */
 const listKnownNodes = (status: ClusterStatus | undefined): readonly CorosyncNode[] =>
@@ -68,25 +76,55 @@ export async function checkHosts(
   if (listed.length > 0 && checks.some(({ facts }) => facts.votes?.members.size !== nodes.length))
     for (const { kind, text } of await findSeparationCauses(session, nodes, hosts))
       if (!REPORTED_CAUSES.includes(kind)) session.warn(text);
-  if (status !== undefined) {
-    const reachable = checks.map(({ host }) => host);
-    const remotes = await findRemoteHosts(session, status);
-    // The test of the fence devices can take a minute.
-    ok =
-      (await checkNodes(session, (await queryStatus(session)) ?? status, [...reachable, ...remotes])) && ok;
-    await auditDatabases(session, status, reachable);
-  }
+  ok = (await examineSideBySide(session, checks, { corosync, status, targets })) && ok;
+  const pauses = checks.flatMap(({ host, facts }) =>
+    facts.pauses.map(text => ({ node: host.name, ms: Number(text) || 0 })),
+  );
+  return { areHostsHealthy: compareHosts(session, checks) && ok, pauses };
+}
+
+interface Cluster {
+  readonly corosync: Section;
+  readonly status: ClusterStatus | undefined;
+  /** The nodes whose fencing is tested. */
+  readonly targets: readonly string[];
+}
+
+/** The checks that need further commands on the hosts. Only that of the nodes prints by itself, so the lines keep their order. */
+async function examineSideBySide(
+  session: Session,
+  checks: readonly HostCheck[],
+  { corosync, status, targets }: Cluster,
+): Promise<boolean> {
+  const hosts = checks.map(({ host }) => host);
   const outputs = checks.map(({ host, facts }) => ({
     host,
     lines: facts.fencing,
     isStopped: !facts.units.activeUnits.includes('pacemaker'),
   }));
-  const fencingTest = { nodes: targets, outputs, queryStatus: () => queryStatus(session) };
-  ok = (await finishFencingTest(session, fencingTest)) && ok;
-  const pauses = checks.flatMap(({ host, facts }) =>
-    facts.pauses.map(text => ({ node: host.name, ms: Number(text) || 0 })),
-  );
-  return { areHostsHealthy: compareHosts(session, checks) && ok, pauses };
+  const examineRedundancy = ({ host, facts }: HostCheck) => {
+    const disks = facts.units.activeUnits.includes('sbd') ? facts.sbd.settings.disks : [];
+    return findFalseRedundancy(session, { host, corosync, disks });
+  };
+
+  const [areNodesHealthy, audits, redundancy, fencing] = await Promise.all([
+    status === undefined || checkAllNodes(session, status, hosts),
+    status === undefined ? [] : auditDatabases(session, status, hosts),
+    Promise.all(checks.map(examineRedundancy)),
+    finishFencingTest(session, { nodes: targets, outputs, queryStatus: () => queryStatus(session) }),
+  ]);
+  printRemarks(session, [...audits, ...redundancy.flat()]);
+  return reportFencingTest(session, fencing) && areNodesHealthy;
+}
+
+async function checkAllNodes(
+  session: Session,
+  status: ClusterStatus,
+  members: readonly ClusterHost[],
+): Promise<boolean> {
+  const remotes = await findRemoteHosts(session, status);
+  // The test of the fence devices can have taken a minute.
+  return checkNodes(session, (await queryStatus(session)) ?? status, [...members, ...remotes]);
 }
 
 /** The check of each host has printed these. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AUDIT, DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
+import { printRemarks } from '../session/remarks.ts';
 import { auditDatabases } from './audits.ts';
 
 const UNIT = { name: 'db.service', isOwn: true, isEnabled: false, dependents: [] };
@@ -55,6 +56,9 @@ for (const [title, change, expected] of [
     hosts.copies.a.audit = { ...AUDIT, address: '2001:DB8:0::1' };
     hosts.copies.b.audit = { ...AUDIT, ...change };
     const { session, takeErrors } = hosts.createSession();
-    await auditDatabases(session, hosts.status, [{ name: 'a' }, { name: 'b', host: 'b' }]);
+    printRemarks(
+      session,
+      await auditDatabases(session, hosts.status, [{ name: 'a' }, { name: 'b', host: 'b' }]),
+    );
     assert.match(takeErrors(), expected);
   });

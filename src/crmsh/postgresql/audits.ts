@@ -9,6 +9,7 @@ import { normalizeAddress } from '../../system/normalize-address.ts';
 import { BOOT_DANGER, describeDependents } from '../databases/request-checks.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { auditCopies } from '../hosts/postgresql-jobs.ts';
+import type { Remark } from '../session/remarks.ts';
 import type { Session } from '../session/session.ts';
 import type { Copy } from './database.ts';
 import {
@@ -100,7 +101,8 @@ export async function auditDatabases(
   session: Session,
   status: ClusterStatus,
   hosts: readonly ClusterHost[],
-): Promise<void> {
+): Promise<readonly Remark[]> {
+  const remarks: Remark[] = [];
   for (const { id, primitive, instances } of listDatabases(status)) {
     const active = instances.flatMap(({ activeOn }) => activeOn.map(({ name }) => name));
     const results = await Promise.all(
@@ -110,19 +112,25 @@ export async function auditDatabases(
         return isExpectedFailure(result) && !active.includes(host.name) ? [] : result;
       }),
     );
-    for (const result of results) if (isExpectedFailure(result)) session.warn(result.message);
+    const failures = results.flatMap(result => (isExpectedFailure(result) ? result.message : []));
+
     // Only the hosts that the set-up has prepared have the password.
     const copies = results
       .flatMap(result => (isExpectedFailure(result) ? [] : result))
       .filter(({ name, password }) => password !== undefined || active.includes(name));
-    for (const copy of copies)
-      for (const text of [
-        ...listHostWarnings(copy),
-        ...listSettingWarnings(copy),
-        ...listUndoneSetup(id, copy, copies),
-      ])
-        session.warn(`${id} on ${copy.name}: ${text}`);
-    for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
-    for (const text of compareFurtherSettings(copies)) session.info(`${id}: ${text}`);
+    remarks.push(...failures.map(toWarning), ...judgeCopies(id, copies));
   }
+  return remarks;
 }
+
+const toWarning = (text: string): Remark => ({ level: 'warn', text });
+
+const judgeCopies = (id: string, copies: readonly (Audited & HostFacts)[]): readonly Remark[] => [
+  ...copies.flatMap(copy =>
+    [...listHostWarnings(copy), ...listSettingWarnings(copy), ...listUndoneSetup(id, copy, copies)].map(
+      text => toWarning(`${id} on ${copy.name}: ${text}`),
+    ),
+  ),
+  ...compareSettings(copies).map(text => toWarning(`${id}: ${text}`)),
+  ...compareFurtherSettings(copies).map((text): Remark => ({ level: 'info', text: `${id}: ${text}` })),
+];
