@@ -22,6 +22,7 @@ import { isTimer } from '../../core/status/jobs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { listRivalDisks, readDisk } from '../risks/taken-disks.ts';
+import { readChangedStatus, readPresentStatus } from '../statuses.ts';
 import { describeLayout } from './layout.ts';
 
 export interface Inspection extends Job {
@@ -101,7 +102,7 @@ export function listInspections(
   changed: XmlElement,
   isWanted: (service: ResourceStatus) => boolean = () => true,
 ): readonly Inspection[] {
-  const [before, after] = [readClusterStatus(input), readClusterStatus({ ...input, cib: changed })];
+  const [before, after] = [readPresentStatus(input), readChangedStatus(input, changed)];
   const known = new Set(listInspected(before).map(([, service]) => identify(before, service)));
   const added = listInspected(after).filter(
     ([, service]) => isWanted(service) && !known.has(identify(after, service)),

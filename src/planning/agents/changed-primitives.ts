@@ -3,8 +3,8 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { readPresentStatus } from '../statuses.ts';
 import { type FirstStart, findFirstStarts } from './first-start.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
 
@@ -32,7 +32,7 @@ export function listChangedPrimitives(input: ScheduleInput, after: XmlElement): 
     primitive => JSON.stringify(primitive) !== JSON.stringify(oldById.get(primitive.id)),
   );
   const hasOld = changed.some(({ id }) => oldById.has(id));
-  const nodes = hasOld ? readClusterStatus(input).nodes : [];
+  const nodes = hasOld ? readPresentStatus(input).nodes : [];
   const active = new Map(
     nodes.flatMap(node =>
       node.activeResources.map(({ id }) => [stripInstanceNumber(id), node.name] as const),

@@ -14,8 +14,8 @@ import { classifyAgent } from '../../core/model/known-agents.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { readChangedStatus, readPresentStatus } from '../statuses.ts';
 import { type ChangedPrimitive, hasOtherCall } from './changed-primitives.ts';
 import { type HostService, listDiskFolders, listHostServices } from './host-services.ts';
 import { formatAgent } from './metadata-checks.ts';
@@ -132,7 +132,7 @@ export function listHostTests(
   const changes = primitives.filter(hasOtherCall);
   if (changes.length + stops.length === 0) return [];
 
-  const [before, after] = [readClusterStatus(input), readClusterStatus({ ...input, cib: changed })];
+  const [before, after] = [readPresentStatus(input), readChangedStatus(input, changed)];
   const validations = listValidations({ before, after }, changes);
   const hosts = listHostNodes(after).filter(({ online }) => online);
   const stopTests = listStopTests(stops);

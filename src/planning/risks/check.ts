@@ -14,6 +14,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { findTickets } from '../../core/status/tickets.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { getConfiguration } from '../change.ts';
+import { readPresentStatus } from '../statuses.ts';
 import type { Step, Verb } from '../steps.ts';
 import { listLiftedLimit } from './access.ts';
 import { listUnfitTimeouts } from './advised-timeouts.ts';
@@ -74,7 +75,7 @@ export function judgeChange(
   const findings = [
     ...(isChanged ? judgeConfiguration(input, changed, circumstances) : []),
     ...primaries.flatMap(change => listLeftSlots(change, mayLose)),
-    ...(starts.length === 0 ? [] : listStrayCopies(readClusterStatus(input), starts)),
+    ...(starts.length === 0 ? [] : listStrayCopies(readPresentStatus(input), starts)),
     ...listGrants(input, changed, steps),
     ...listDistantStops(input, steps),
     ...listUnrequestedFencings(fencedNodes, steps),

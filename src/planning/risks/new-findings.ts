@@ -18,6 +18,7 @@ import { getActiveNodes, isActive } from '../../core/report/status/resource-prop
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { listReferences } from '../details.ts';
 import type { Comparison } from './comparison.ts';
+import { hasSameFailovers } from './same-failovers.ts';
 
 function listNewUnsafeSettings({ before, after }: Comparison): readonly Flaw[] {
   const flaws = listUnsafeSettings(after).filter(
@@ -84,6 +85,8 @@ function selectNodes({ objects }: Comparison, { changed, effort }: Outlook): rea
 
 /** Compares by service and not by node: a service without a spare node that only moves has lost nothing. */
 export function listLostFailovers(comparison: Comparison, outlook: Outlook): readonly Flaw[] {
+  if (hasSameFailovers(comparison.objects, outlook.changed, outlook.settleUnchanged)) return [];
+
   const changed = withoutDatabaseRecords(outlook.changed);
   const harmful = selectNodes(comparison, outlook)
     .map(node => rehearseLoss(changed, [node]))

@@ -12,8 +12,8 @@ import { listPlannedActions, type PlannedAction } from '../../core/rehearsal/tim
 import { findPrimaryNode } from '../../core/report/status/resource-properties.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { readPresentStatus } from '../statuses.ts';
 
 /** Plain data, so that it can be passed to another thread. */
 export interface PrimaryChange {
@@ -55,7 +55,7 @@ export function listPrimaryChanges(input: ScheduleInput, outcome: Outcome): read
   // Most changes concern no database, and need not read the status again.
   if (actions.length === 0 && !listDatabases(settled).some(isConcerned)) return [];
 
-  const status = readClusterStatus(input);
+  const status = readPresentStatus(input);
   return listDatabases(status)
     .filter(isConcerned)
     .flatMap(database => {
