@@ -71,7 +71,9 @@ export interface IncidentWatch {
 
 export interface WeaknessWatch {
   /** The changes of the CIB and of the record since the last request for an assessment. */
-  readonly change: { readonly firstAt: Instant; readonly lastAt: Instant } | undefined;
+  readonly change:
+    | { readonly firstAt: Instant; readonly lastAt: Instant; readonly hasAlarm: boolean }
+    | undefined;
   /** When an assessment is due without a change. */
   readonly dueAt: Instant | undefined;
   /** The pending request. `isQuiet`: the cluster had nothing to do. */

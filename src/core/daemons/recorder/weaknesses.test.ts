@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
+import { createRecord, LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { element } from '../../xml/element.ts';
 import { deadline } from './recorder.ts';
@@ -132,3 +132,51 @@ test('a busy cluster is assessed every five seconds, and only by its DC', () => 
   recorder.dc = 'n2';
   assert.deepEqual(recorder.answer({ link: 'present' }, 60), []);
 });
+
+/** A DC with a CIB of 10 MB, in a long transition that changes it twice a second. */
+function startLargeCluster() {
+  const recorder = new AssessedRecorder();
+  recorder.setStatus('padding', element('padding', { text: 'x'.repeat(10_000_000) }));
+  recorder.setNode('n2', { history: { web: [createRecord(1, 'start')] } });
+  recorder.wait(10_000);
+  recorder.state = { ...recorder.state, isSettled: false };
+
+  const countRequests = (seconds: number): number => {
+    const before = recorder.requests;
+    for (let i = 0; i < 2 * seconds; i += 1) recorder.answer({}, 0.5);
+    return recorder.requests - before;
+  };
+  return { recorder, countRequests };
+}
+
+test('a busy cluster with a CIB of 10 MB is assessed every 40 seconds, and when it has settled', () => {
+  const { recorder, countRequests } = startLargeCluster();
+  assert.equal(countRequests(130), 3);
+
+  const { requests } = recorder;
+  recorder.state = { ...recorder.state, isSettled: true };
+  recorder.answer({}, 1);
+  assert.equal(recorder.requests, requests + 1);
+});
+
+for (const [title, raise] of Object.entries<(recorder: AssessedRecorder) => unknown>({
+  'a failed monitor': recorder =>
+    recorder.setNode('n2', {
+      history: { web: [createRecord(1, 'start'), createRecord(2, 'monitor', { rc: 7 })] },
+    }),
+  'a URL that no longer answers': recorder => {
+    const event = { kind: 'check', id: 'n2/1', order: 1, time: recorder.now, author: 'n2' };
+    const check = { ...event, resource: 'web', node: 'n2', state: 'not-serving', awayMs: 0 };
+    recorder.step({ input: { kind: 'started', events: [check] } });
+  },
+  'a lost node': recorder => recorder.setMembers(['n1', 'n3']),
+}))
+  test(`a busy cluster with a CIB of 10 MB is assessed at once after ${title}`, () => {
+    const { recorder, countRequests } = startLargeCluster();
+    assert.equal(countRequests(10), 0);
+
+    const { requests } = recorder;
+    raise(recorder);
+    countRequests(2);
+    assert.ok(recorder.requests > requests);
+  });

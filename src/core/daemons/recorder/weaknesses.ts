@@ -2,14 +2,17 @@
  * The DC records the begin and the end of each weakness. An *assessment* lists the weaknesses that are present, and the open ones
  * that are absent; any other is unknown, and stays as it is. The health judges them in the scheduler's thread; the recorder only
  * keeps the time. It compares with the record, so a new DC continues without a message.
- * A settled cluster is *quiet* if nothing has changed for `QUIET_TIME`.
+ * A settled cluster is *quiet* if nothing has changed for `QUIET_TIME`. An *alarm* is a sign that a service may be down.
  */
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { readSchedulerCrash } from '../../cib/scheduler-crash.ts';
+import type { ClusterEvent } from '../../events/event.ts';
 import { followLosses } from '../../events/node-losses.ts';
-import { listLastFencings, listUnpoweredNodes } from '../../events/trouble.ts';
+import { isFault, listLastFencings, listUnpoweredNodes } from '../../events/trouble.ts';
 import { type Assessment, listOpenBegins } from '../../events/weaknesses.ts';
+import { estimateLength } from '../../xml/length.ts';
 import { hostNow, toDeadline } from '../host-clock.ts';
 import { remindOfStates } from './reminders.ts';
 import {
@@ -25,6 +28,8 @@ import {
 const QUIET_TIME = milliseconds(1000);
 /** A recovery needs the scheduler's thread, so a busy cluster is assessed only this often. */
 const MAX_DELAY = milliseconds(5000);
+/** An assessment takes up to 40 ms for each megabyte of the CIB. A large cluster that is busy without an alarm gives it 1 % of a processor. */
+const ROUTINE_DELAY_MS_PER_CHARACTER = 0.004;
 /** A problem that has lasted so long shares the alert of another one, even before its own delay is over. */
 const SHARED_ALERT_MS = 20_000;
 const MAX_ADVICE_LENGTH = 600;
@@ -47,13 +52,15 @@ const listOpenWeaknesses = (turn: Turn) =>
     subjects: begin.subjects,
   }));
 
-export function findAssessmentDeadline({ weaknesses: watch, isSettled }: State): Instant | undefined {
+export function findAssessmentDeadline({ weaknesses: watch, isSettled, cib }: State): Instant | undefined {
   if (watch === undefined || watch.request !== undefined) return undefined;
   if (watch.change === undefined) return watch.dueAt;
 
-  const { firstAt, lastAt } = watch.change;
+  const { firstAt, lastAt, hasAlarm } = watch.change;
   const quietAt = isSettled ? addDuration(lastAt, QUIET_TIME) : undefined;
-  return earliest(watch.dueAt, quietAt, addDuration(firstAt, MAX_DELAY));
+  const routineMs = hasAlarm || cib === undefined ? 0 : estimateLength(cib) * ROUTINE_DELAY_MS_PER_CHARACTER;
+  const delay = milliseconds(Math.max(MAX_DELAY, Math.round(routineMs)));
+  return earliest(watch.dueAt, quietAt, addDuration(firstAt, delay));
 }
 
 /** Ends each step: requests an assessment if one is due. `before` is the state at the begin of the step. */
@@ -76,7 +83,7 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   // A busy cluster gets that further one when it settles.
   const { isSettled } = turn.state;
   const isQuiet = isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
-  const change = isSettled && !isQuiet ? { firstAt: now, lastAt: now } : undefined;
+  const change = isSettled && !isQuiet ? { firstAt: now, lastAt: now, hasAlarm: false } : undefined;
   const events = listKnownEvents(turn);
   updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet } } });
 
@@ -95,6 +102,16 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   turn.effects.push({ kind: 'assess-problems', cib, now: hostNow(turn.env), request });
 }
 
+const findLastAlarm = ({ record }: State): ClusterEvent | undefined =>
+  record.events.findLast(event => event.kind === 'check' || isFault(event));
+
+/** A new DC has missed the earlier alarms. After a crash of the scheduler, nothing would recover a service. */
+const raisesAlarm = (state: State, before: State): boolean =>
+  state.weaknesses === undefined ||
+  state.membership !== before.membership ||
+  (state.record !== before.record && findLastAlarm(state)?.id !== findLastAlarm(before)?.id) ||
+  (state.cib !== undefined && readSchedulerCrash(state.cib) !== undefined);
+
 function noteChange(turn: Turn, before: State): WeaknessWatch {
   const { state, env } = turn;
   const hasChanged = (['cib', 'membership', 'record', 'isSettled', 'computation'] as const).some(
@@ -103,7 +120,11 @@ function noteChange(turn: Turn, before: State): WeaknessWatch {
   if (state.weaknesses !== undefined && !hasChanged) return state.weaknesses;
 
   const watch = state.weaknesses ?? NEW_WATCH;
-  const change = { firstAt: watch.change?.firstAt ?? env.now, lastAt: env.now };
+  const change = {
+    firstAt: watch.change?.firstAt ?? env.now,
+    lastAt: env.now,
+    hasAlarm: watch.change?.hasAlarm === true || raisesAlarm(state, before),
+  };
   // A daemon can restart between two assessments. Its reports are then missing for a moment, which is no repair.
   const times = state.membership !== before.membership && { presentSince: new Map(), absentSince: new Map() };
   const weaknesses = { ...watch, change, ...times };
