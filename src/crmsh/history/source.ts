@@ -115,7 +115,7 @@ function listInputs(folder: string, node: string): readonly SchedulerInput[] {
   const inputFolder = join(folder, node, 'pengine');
   if (!existsSync(inputFolder)) return [];
   return readdirSync(inputFolder)
-    .filter(name => /\.(?:bz2|xml)$/.test(name))
+    .filter(name => /\.(?:bz2|gz|xml)$/.test(name))
     .map(name => {
       const path = join(inputFolder, name);
       return { name: `${node}/${name}`, path, time: instant(statSync(path).mtimeMs) };

@@ -4,7 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
-import { element } from '../../core/xml/element.ts';
+import { attribute, element } from '../../core/xml/element.ts';
+import { readXmlFile } from '../../system/input-file.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { InputSeries } from './input-series.ts';
 import { InputFormatter } from './input-text.ts';
@@ -60,4 +61,18 @@ test('a series restarts at its maximum and continues after a restart of the daem
       undefined,
       'a maximum of 0 disables the series',
     );
+  }));
+
+test('an input of more than a megabyte has gzip, and replaces a small one with its number', () =>
+  inFolder(async (folder, save) => {
+    const large = 'x'.repeat(2 ** 20);
+    const one = { 'pe-input-series-max': '1' };
+    await save(1, [], one);
+    await save(large, [], one);
+    assert.deepEqual(readdirSync(folder).sort(), ['pe-input-0.gz', 'pe-input.last']);
+    const input = readXmlFile(join(folder, 'pe-input-0.gz'));
+    assert.equal(input.ok && attribute(input.root, 'epoch'), large);
+
+    await save(2, [], one);
+    assert.ok(!readdirSync(folder).includes('pe-input-0.gz'));
   }));

@@ -5,6 +5,8 @@
  */
 import { access, mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import { BlockingQueue, diskOf } from '../../system/blocking-queue.ts';
 import { compress } from '../../system/bzip2.ts';
 import { replaceFile } from '../../system/replace-file.ts';
@@ -16,6 +18,14 @@ const UNSYNCED = { flush: false };
 const MAX_UNWRITTEN_BYTES = 64 * 1024 * 1024;
 /** bzip2 makes a short text longer. */
 const MAX_OVERHEAD_BYTES = 600;
+/** bzip2 is the format that Pacemaker's tools look for, but it needs 0.1 s for each megabyte. gzip is 20 times as fast, for a quarter more space. */
+const MAX_BZIP2_BYTES = 1024 * 1024;
+const EXTENSIONS = ['bz2', 'gz', 'xml'] as const;
+
+interface Content {
+  readonly bytes: Uint8Array;
+  readonly extension: (typeof EXTENSIONS)[number];
+}
 
 export class InputSeries {
   readonly #folder: string;
@@ -40,28 +50,33 @@ export class InputSeries {
       throw new Error('too many earlier inputs are not written yet');
     this.#unwrittenBytes += data.length;
     try {
-      const compressed = await this.#compressions.run(() => tryCompress(data));
-      return await this.#disk.run(() => this.#write(input, compressed ?? data, compressed ? 'bz2' : 'xml'));
+      const content = await this.#compressions.run(() => pack(data));
+      return await this.#disk.run(() => this.#write(input, content));
     } finally {
       this.#unwrittenBytes -= data.length;
     }
   }
 
-  async #write(
-    { series, maxFiles }: InputText,
-    content: Uint8Array,
-    extension: 'bz2' | 'xml',
-  ): Promise<string> {
+  async #write({ series, maxFiles }: InputText, { bytes, extension }: Content): Promise<string> {
     await mkdir(this.#folder, { recursive: true, mode: FOLDER_MODE });
     const numberFile = join(this.#folder, `${series}.last`);
     const next = Number.parseInt(await readFile(numberFile, 'utf8').catch(() => ''), 10) || 0;
     const number = maxFiles > 0 && next >= maxFiles ? 0 : next;
     const stem = join(this.#folder, `${series}-${number}`);
-    await replaceFile(`${stem}.${extension}`, content, UNSYNCED);
-    await rm(`${stem}.${extension === 'xml' ? 'bz2' : 'xml'}`, { force: true });
+    await replaceFile(`${stem}.${extension}`, bytes, UNSYNCED);
+    for (const other of EXTENSIONS) if (other !== extension) await rm(`${stem}.${other}`, { force: true });
     await replaceFile(numberFile, `${number + 1}\n`, UNSYNCED);
     return `${stem}.${extension}`;
   }
+}
+
+async function pack(data: Uint8Array): Promise<Content> {
+  // Each chunk costs a turn of the event loop.
+  if (data.length > MAX_BZIP2_BYTES)
+    return { bytes: await promisify(gzip)(data, { chunkSize: 256 * 1024 }), extension: 'gz' };
+
+  const bytes = await tryCompress(data);
+  return bytes === undefined ? { bytes: data, extension: 'xml' } : { bytes, extension: 'bz2' };
 }
 
 /** Does not run the program `bzip2`: a fork slows all of `pacemakerd` down, just when a recovery starts. */

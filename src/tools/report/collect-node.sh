@@ -41,7 +41,7 @@ collect_status() {
 
 collect_inputs() {
   mkdir pengine
-  find "$input_folder" -type f '(' -name 'pe-*-*.bz2' -o -name 'pe-*-*.xml' ')' -newermt "@$from" ! -newermt "@$((to + 60))" \
+  find "$input_folder" -type f '(' -name 'pe-*-*.bz2' -o -name 'pe-*-*.gz' -o -name 'pe-*-*.xml' ')' -newermt "@$from" ! -newermt "@$((to + 60))" \
     -exec cp --preserve=timestamps -t pengine {} + 2>/dev/null
   rmdir pengine 2>/dev/null
 }

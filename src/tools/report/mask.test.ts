@@ -56,6 +56,15 @@ test('a compressed scheduler input is masked, and keeps the names of its private
   assert.equal(execFileSync('bzip2', ['-dc', join(folder, name)]).toString(), formatInput('****'));
 });
 
+test('a large scheduler input, which has gzip, is masked', async context => {
+  const formatInput = (value: string): string => `<cib><nvpair name="passwd" value="${value}"/></cib>`;
+  const name = 'pengine/pe-input-1.gz';
+  const { folder } = await maskFiles(context, {
+    [name]: execFileSync('gzip', { input: formatInput('plum') }),
+  });
+  assert.equal(execFileSync('gzip', ['-dc', join(folder, name)]).toString(), formatInput('****'));
+});
+
 test('--mask takes a POSIX expression for further names', async context => {
   const files = await maskFiles(
     context,

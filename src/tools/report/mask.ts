@@ -191,10 +191,10 @@ async function maskFile({ source, target }: Copy, maskers: Maskers): Promise<voi
     // A value of the crm syntax can have several lines.
     const lines = maskers.data(await readFile(source, 'utf8'), '').split('\n');
     await write([lines.map(line => maskers.data(line)).join('\n')]);
-  } else if (source.endsWith('.bz2')) {
+  } else if (/\.(?:bz2|gz)$/.test(source)) {
     const input = await unpackInBackground(await readFile(source), MAX_INPUT_BYTES);
     if (!input.ok) return;
-    const script = `umask 077; bzip2 >${quoteForShell(target)}`;
+    const script = `umask 077; ${source.endsWith('.gz') ? 'gzip' : 'bzip2'} >${quoteForShell(target)}`;
     const result = await runCommand({ script, input: maskXml(input.text, maskers) });
     if (result.status !== 0) throw new Error(describeFailure(result));
   } else {

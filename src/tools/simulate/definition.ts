@@ -132,7 +132,7 @@ export const definition = defineCommand({
       short: 'x',
       takes: 'value',
       valueName: 'FILE',
-      help: 'Use the CIB in this file, which can be compressed (.bz2)',
+      help: 'Use the CIB in this file, which can be compressed (.bz2, .gz)',
       group: 'source',
     },
     'xml-pipe': {
