@@ -11,7 +11,8 @@ import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
 import { isProcedureRunning } from './cib/interruption.ts';
-import { Session } from './session/session.ts';
+import { showPresentStep } from './session/present-step.ts';
+import { Session, type ShellIo } from './session/session.ts';
 import { readSavedOptions } from './session/settings.ts';
 import { hasOwnPlan } from './shell/own-plan.ts';
 import { Shell } from './shell/shell.ts';
@@ -39,19 +40,17 @@ async function promptAtTerminal(question: string): Promise<string> {
 function createSession({ options, nodeFolder }: ShellArguments): Session {
   const environment: Record<string, string | undefined> = { ...process.env };
   if (nodeFolder !== undefined) environment[NODE_FOLDER_VARIABLE] = nodeFolder;
-  return new Session(
-    {
-      environment,
-      connect,
-      runCommand,
-      writeOutput: text => void process.stdout.write(text),
-      writeError: text => void process.stderr.write(text),
-      readStandardInput: () => readInputStream(process.stdin),
-      isTerminal: process.stdout.isTTY === true,
-      ...(process.stdin.isTTY === true ? { promptUser: promptAtTerminal } : {}),
-    },
-    options,
-  );
+  const io: ShellIo = {
+    environment,
+    connect,
+    runCommand,
+    writeOutput: text => void process.stdout.write(text),
+    writeError: text => void process.stderr.write(text),
+    readStandardInput: () => readInputStream(process.stdin),
+    isTerminal: process.stdout.isTTY === true,
+    ...(process.stdin.isTTY === true ? { promptUser: promptAtTerminal } : {}),
+  };
+  return new Session(process.stderr.isTTY ? showPresentStep(io) : io, options);
 }
 
 /** Returns `undefined` after an error, which it has printed. */

@@ -54,7 +54,7 @@ export type Operation = {
 }[keyof Scripts];
 
 /** They replace those of the table. */
-export type RunOptions = Pick<HostCommand, 'timeoutSeconds' | 'loginSeconds' | 'passwordLogin'>;
+export type RunOptions = Pick<HostCommand, 'timeoutSeconds' | 'loginSeconds' | 'passwordLogin' | 'purpose'>;
 
 export const LOCAL_HOST: ClusterHost = { name: 'this host' };
 
@@ -95,7 +95,7 @@ export const performOperation = async <Host extends ClusterHost>(
   hosts: readonly Host[],
   operation: Operations<Host>,
   purpose: string,
-): Promise<Outcome> => judgeResults(hosts, await runOnEach(session, hosts, operation), purpose);
+): Promise<Outcome> => judgeResults(hosts, await runOnEach(session, hosts, operation, { purpose }), purpose);
 
 export async function performOnNodes(
   session: Session,
@@ -111,12 +111,13 @@ export async function performOnNodes(
           content: expectDefined(operation.texts.get(name), 'a text for each host'),
         }
       : operation;
-  const results = await runOnEach(session, hosts, select, options);
+  const purpose = describeOperation(operation);
+  const results = await runOnEach(session, hosts, select, { ...options, purpose });
   const movesFiles = operation.kind === 'install-node' || operation.kind === 'uninstall-node';
   const notes = results.flatMap(({ output }, i) =>
     movesFiles && output.trim() !== ''
       ? `${hosts[i]?.name}: the files of the previous cluster are now in ${output.trim()}`
       : [],
   );
-  return { ...judgeResults(hosts, results, describeOperation(operation)), notes };
+  return { ...judgeResults(hosts, results, purpose), notes };
 }

@@ -29,6 +29,7 @@ export async function runJobs<Target extends ClusterHost>(
     hosts.map(host =>
       runOnHost(session, host, {
         script,
+        purpose,
         input: JSON.stringify(createJob(host)),
         timeoutSeconds: 600,
         ...limits,

@@ -5,6 +5,8 @@ export interface HostCommand {
   readonly script: string;
   /** The meaning of the script, as data. A real host runs the script, and the fake of the tests this operation. */
   readonly operation?: { readonly kind: string };
+  /** For a person who waits, such as `start the cluster`. It must have no secret. */
+  readonly purpose?: string;
   readonly input?: string | Uint8Array;
   readonly timeoutSeconds?: number;
   /** The time limit for a login that comes before the command. */
