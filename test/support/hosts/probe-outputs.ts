@@ -39,6 +39,8 @@ export const NEW_HOST: ProbeOutputs = {
   memoryKiB: '',
   isInstalling: '',
   refusal: '',
+  linkInterfaces: '',
+  multipath: '',
   loadedValues: '',
   loadedConsensus: '',
   deviceStatus: '',
