@@ -72,6 +72,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   sudo: 3,
   systemd: 2,
   'two-nodes-manual': 1,
+  'unit-variables': 1.5,
   upgrade: 5,
   'url-check': 5,
   'verified-stops': 3,
@@ -133,7 +134,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
     'src/host/agents/systemd-timer.ts src/host/watch/job-watch.ts src/host/watch/timer-watch.ts src/host/watch/read-job.ts src/host/watch/due-times.ts src/core/events/jobs.ts src/core/daemons/recorder/jobs.ts',
     'jobs',
   ],
-  ['src/host/agents src/system/systemd', 'systemd dying-units secrets resource-log'],
+  ['src/host/agents src/system/systemd', 'systemd dying-units secrets resource-log unit-variables'],
   ['src/core/daemons/executor/verify-writes.ts src/host/watch/write-tests.ts', 'failed-volumes'],
   [
     'src/host/watch/service-disks.ts src/host/watch/disk-release.ts src/host/watch/disk-holders.ts src/host/watch/holder-stops.ts src/host/watch/holder-control.ts src/host/watch/frozen-volume.ts src/host/watch/mount-table.ts',

@@ -61,6 +61,33 @@ export const findContainerObstacle = (): string | undefined =>
     ? undefined
     : 'podman and crun are not installed';
 
+async function configurePodman(hosts: Hosts): Promise<void> {
+  for (const [path, text] of Object.entries(SETTINGS)) await hosts.writeFile(path, text);
+  await hosts.executeOnAll('chmod +x /usr/local/bin/crun');
+}
+
+/** Answers on the port 8081 with its variable TITLE, and with a file that only the image has. */
+const WIKI = `import http.server, os, signal
+class Page(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(f"{os.environ.get('TITLE')} in {open('/edition').read()}".encode())
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+http.server.HTTPServer(('', 8081), Page).serve_forever()
+`;
+
+/** Sets podman up on the hosts, with the image `localhost/wiki:1`. Its containers get Python from /usr of their host. */
+export async function installWikiImage(hosts: Hosts): Promise<void> {
+  await configurePodman(hosts);
+  await hosts.writeFile('/root/image/wiki.py', WIKI);
+  await hosts.executeOnAll(`set -e; cd /root/image
+    sed -i '/^.containers/a volumes = ["/usr:/usr:ro"]' /etc/containers/containers.conf
+    for folder in bin lib lib64; do ln -s usr/$folder; done
+    printf 'the container' >edition
+    tar -c . | podman import -q --change 'CMD ["/usr/bin/python3", "/wiki.py"]' - localhost/wiki:1`);
+}
+
 /** Sets podman up on the hosts, with `IMAGE`. A bundle of it needs `network=host` and a `control-port`. */
 export async function installContainers(hosts: Hosts, kind: DaemonKind, names = hosts.names): Promise<void> {
   const root = join(hosts.sharedFolder, 'image');
@@ -68,7 +95,7 @@ export async function installContainers(hosts: Hosts, kind: DaemonKind, names = 
   const programs = kind === 'debian' ? `${SHELL_TOOLS} ${PACEMAKER_TOOLS}` : SHELL_TOOLS;
   execFileSync('sh', ['-ec', BUILD_IMAGE, 'sh', root, extractDaemon(hosts, kind), programs, file]);
   rmSync(root, { recursive: true });
-  for (const [path, text] of Object.entries(SETTINGS)) await hosts.writeFile(path, text);
-  const command = `chmod +x /usr/local/bin/crun && podman import -q --change ENV=PATH=/usr/sbin:/usr/bin ${file} ${IMAGE}`;
+  await configurePodman(hosts);
+  const command = `podman import -q --change ENV=PATH=/usr/sbin:/usr/bin ${file} ${IMAGE}`;
   for (const name of names) await hosts.execute(name, command);
 }

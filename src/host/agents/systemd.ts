@@ -393,7 +393,7 @@ class UnitAction {
     const { name, signal } = this.#options;
     if (!(await this.#variables.remove(state, signal))) return;
     // The next start of a timer would not notice that systemd has an outdated drop-in of its job.
-    if (name.endsWith('.timer')) await this.#reload();
+    if (isTimerUnit(name)) await this.#reload();
     else this.#putOffReload();
   }
 
