@@ -159,6 +159,11 @@ async function drainNode({ page }: Scene): Promise<void> {
   await press(page, /^Discard/);
 
   await page.keyboard.type('go');
+  await press(page, 'Rebalance…');
+  await dialog.getByText(/^Afterwards: the hosts are/).waitFor();
+  await inspect(page, 'rebalance');
+  await page.keyboard.press('Escape');
+
   await press(page, 'Hosts…');
   await dialog.getByText('crm cluster join -c n1').waitFor();
   await inspect(page, 'cluster-commands');
