@@ -138,7 +138,7 @@ async function drainNode({ page }: Scene): Promise<void> {
   await press(page, /^n2.* active$/);
   await page.getByRole('heading', { name: 'Check of the host' }).waitFor();
   const actions = await page.locator('.panel > .actions').getByRole('button').allInnerTexts();
-  assert.deepEqual(actions, ['Drain…', 'Maintenance…', 'Fence…', 'Reboot or stop…']);
+  assert.deepEqual(actions, ['Drain…', 'Maintenance…', 'Fence…', 'Reboot or stop…', 'Set capacities…']);
   await inspect(page, 'node');
 
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
