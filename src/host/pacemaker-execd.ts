@@ -107,7 +107,7 @@ export class PacemakerExecd {
           },
         );
       },
-      watch: service => this.#services.watch(service),
+      watch: ({ pids, ...service }) => this.#services.watch(service, pids),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
       'kill-service': ({ effect, ...service }) =>
         void this.#parts

@@ -18,7 +18,7 @@ import type { ServiceProcesses } from './service-processes.ts';
 const SEARCHES = 2;
 const MAX_PROCESSES = 16;
 /** Processes that are killed together have ended after this time. */
-const SETTLE_MS = 100;
+export const SETTLE_MS = 100;
 /** Workers that end within this time after a crash do so because of it. */
 const AFTERMATH_TICKS = 1000;
 /** The executor can notice an end this late. */

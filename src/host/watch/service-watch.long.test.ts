@@ -186,3 +186,35 @@ test('the descriptors for addresses and mounts are closed with the last watch', 
   watches.unwatch('web');
   assert.equal(count(), before);
 });
+
+test(
+  'any end of a process that a monitor has named is one hint, until the next good monitor',
+  NEEDS_EXIT_STATUS,
+  async context => {
+    const host = new ServiceHost(context);
+    await host.run('for name in web sender former; do sleep 100 & echo $! >$name.pid; done');
+    const [main, sender, former] = await host.find('web.pid', 'sender.pid', 'former.pid');
+    const database = service('web', { file: join(host.folder, 'web.pid') });
+    host.watches.watch(database, [main.pid, former.pid]);
+    host.watches.watch(database, [main.pid, sender.pid]);
+    assert.ok(!isWatched(former));
+
+    signalProcess(sender, 'SIGTERM');
+    await until(() => host.hints.length > 0);
+    assert.deepEqual(host.hints, [`the process ${sender.pid} has ended`]);
+
+    // This monitor names no processes. The watch of the pid file also finds the next end.
+    host.watches.watch(database);
+    signalProcess(main, 'SIGKILL');
+    await until(() => host.hints.length > 1);
+    await wait(500);
+    assert.deepEqual(host.hints.slice(1), [`the process ${main.pid} has ended`]);
+  },
+);
+
+test('a named process that has ended since its monitor is a hint', NEEDS_EXIT_STATUS, async context => {
+  const host = new ServiceHost(context);
+  const { pid } = spawnSync('true');
+  host.watches.watch(service('web'), [pid]);
+  await until(() => host.hints.length > 0);
+});

@@ -5,6 +5,8 @@
  * 1. A crash is proven, and nothing is left that could bring the service back: see `process-end.ts` and `process-watch.ts`.
  * 2. Each link that the service uses is up, and has the host's own address. Until then, every hint waits.
  * 3. An address or a mount has been gone for `SETTLE_MS`, with rule 2 true all the time: `ifdown` removes the addresses first.
+ *
+ * The processes that a monitor has named are an exception: see `named-process-watch.ts`.
  */
 
 import { describeError } from '../../core/base/failure.ts';
@@ -12,6 +14,7 @@ import type { ExecutorEvent, Service } from '../../core/daemons/contract.ts';
 import { platform } from '../../system/platform/platform.ts';
 import { watchMounts, watchNetwork } from './host-changes.ts';
 import { type HostObject, isAddressAgent, listNamedThings, listPeers, type Network } from './host-objects.ts';
+import { NamedProcessWatch } from './named-process-watch.ts';
 import { ProcessWatch } from './process-watch.ts';
 import type { ServiceParts, ServicePartsOptions } from './service-parts.ts';
 
@@ -29,6 +32,7 @@ interface Watch {
   readonly names: ReadonlySet<string>;
   readonly end: AbortController;
   processes?: ProcessWatch;
+  named?: NamedProcessWatch;
   /** The host at the last monitor that has found the service active. */
   healthy: Host;
   /** The reason of a hint that waits for a link. */
@@ -50,7 +54,7 @@ export class ServiceWatch {
     this.#options = options;
   }
 
-  watch(service: Service): void {
+  watch(service: Service, pids?: readonly number[]): void {
     // Other systems give no proof of a crash, so the regular monitor finds it.
     if (!platform.isLinux) return;
     const watch = this.#watches.get(service.resource) ?? this.#add(service);
@@ -58,6 +62,10 @@ export class ServiceWatch {
     if (findLoss(watch, this.#host) === undefined) watch.healthy = this.#host;
     watch.heldBack = undefined;
     watch.processes?.renew();
+
+    if (pids !== undefined)
+      watch.named ??= new NamedProcessWatch(watch.end.signal, reason => this.#hint(watch, reason));
+    watch.named?.renew(pids);
   }
 
   unwatch(resource: string): void {
@@ -80,6 +88,8 @@ export class ServiceWatch {
     const { signal } = watch.end;
     const failed = (error: unknown) => signal.aborted || this.#warn(service.resource, error);
     const ended = (reason: string): void => {
+      // A second hint for one crash would repeat the failed monitor, and the recovery would wait for that run.
+      if (watch.named?.hasEnd) return;
       if (watch.timer === undefined && areLinksReady(watch, this.#host)) this.#hint(watch, reason);
       else watch.heldBack = reason;
     };

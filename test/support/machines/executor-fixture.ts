@@ -77,8 +77,9 @@ function formatEffect(effect: executor.Effect): string {
     case 'send-on-link':
       return `send ${effect.link} ${effect.request.kind}`;
     case 'watch':
+      return ['watch', effect.resource, ...(effect.pids ?? [])].join(' ');
     case 'unwatch':
-      return `${effect.kind} ${effect.resource}`;
+      return `unwatch ${effect.resource}`;
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
     case 'run-task':

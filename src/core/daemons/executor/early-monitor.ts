@@ -14,6 +14,7 @@ import { addDuration, type Instant, instant, seconds } from '../../base/time.ts'
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { getOptions } from './options.ts';
 import { isActive, type Outcome } from './outcome.ts';
+import { endRest, findRestingProcesses } from './rest.ts';
 import {
   findActiveRun,
   findMonitor,
@@ -32,6 +33,9 @@ const MAX_FAILURE_WEIGHT = seconds(60);
 
 /** Makes the monitor of a resource due, after a hint that its service has failed. */
 export function handleHint(turn: Turn, resource: string, reason: string): void {
+  // Also if invariant 4 or 6 holds the hint back.
+  endRest(turn, resource);
+
   const monitor = findMonitor(turn.state, resource);
   // The resource has no monitor with a result (invariant 2), or lacks the option: a command can send a hint for any resource.
   if (monitor === undefined || !getOptions(turn.state, monitor.action).monitorsEarly) return;
@@ -117,7 +121,8 @@ export function updateWatch(turn: Turn, action: ExecutorAction, outcome: Outcome
     const { watched } = turn.state;
     if (!watched.has(resource)) turn.state = { ...turn.state, watched: new Set(watched).add(resource) };
     // The effect follows each monitor, because the processes of the service can have changed.
-    turn.effects.push({ kind: 'watch', resource, agent, parameters });
+    const pids = findRestingProcesses(turn.state, action, outcome);
+    turn.effects.push({ kind: 'watch', resource, agent, parameters, ...(pids && { pids }) });
   }
 }
 
@@ -125,7 +130,11 @@ export function updateWatch(turn: Turn, action: ExecutorAction, outcome: Outcome
 export function updateAllWatches(turn: Turn): void {
   for (const resource of turn.state.queues.keys()) {
     const { action, reported } = findMonitor(turn.state, resource) ?? {};
-    if (action !== undefined && reported !== undefined) updateWatch(turn, action, reported);
+    if (action === undefined || reported === undefined) continue;
+
+    // The output is that of the first run with this outcome, so the processes that it names can be former ones.
+    updateWatch(turn, action, { status: reported.status, exitStatus: reported.exitStatus });
+    endRest(turn, resource);
   }
 }
 

@@ -5,6 +5,7 @@
  * 1. Of each resource one action runs at a time, in the order of the requests. One with a start delay joins its queue after that delay.
  * 2. A recurring operation runs again one interval after the end of its last run. Its outcome is reported after the
  *    first run and when it changes. If it is requested again, it runs at once and its outcome is reported again.
+ *    The monitor of PostgreSQL can run sooner; see `rest.ts`.
  * 3. A stop ends the recurring operations of its resource before it starts.
  * 4. If an action exceeds its timeout, its process group gets TERM, then KILL; then the executor continues without it.
  * 5. Each reported result is kept until it is acknowledged. Above a limit the oldest one is dropped. The last result of

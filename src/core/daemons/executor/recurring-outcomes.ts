@@ -4,6 +4,7 @@ import { addDuration, type Instant, instant } from '../../base/time.ts';
 import { NO_PARTS_REASON, UNVERIFIED_WRITES_REASON } from '../../model/executor-options.ts';
 import { carryHints, countFailure } from './early-monitor.ts';
 import { isActive, type Outcome } from './outcome.ts';
+import { findPause } from './rest.ts';
 import { type FinishedAction, reportResult } from './result.ts';
 import { logActionRun } from './run-log.ts';
 import {
@@ -46,7 +47,8 @@ export function recordRecurringOutcome(turn: Turn, run: ActionRun, ended: Recurr
   // Each result is a write to the CIB of all nodes, so an unchanged outcome is not reported again.
   const result = isSame ? reported : reportResult(turn, { action, outcome, ...times });
 
-  const next = { action, nextAt: addDuration(turn.env.now, action.interval), reported: result, errorOutput };
+  const nextAt = addDuration(turn.env.now, findPause(turn.state, action, outcome));
+  const next = { action, nextAt, reported: result, errorOutput };
   setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
 }
 

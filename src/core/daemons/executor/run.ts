@@ -36,6 +36,7 @@ import {
 } from './outcome.ts';
 import { recordRecurringOutcome } from './recurring-outcomes.ts';
 import { type Kill, logKill, repeatIfAllowed } from './repetitions.ts';
+import { endRest } from './rest.ts';
 import { reportResult } from './result.ts';
 import { chooseTrialOperation, describeFailedTrial, hasPassedTrial, needsRouteTrial } from './route-trial.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
@@ -348,6 +349,7 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
     return;
   }
 
+  endRest(turn, run.queue);
   logActionRun(turn, run, outcome, errorOutput);
   // The probe of a fence device runs no agent, and reads only this record.
   if (action.agent.standard === 'stonith' && action.operation === 'start')
