@@ -13,6 +13,7 @@ read_result() {
     while read -r line <&4; do
         case $line in
             "error "*) printf '%s\n' "${line#error }" >&2 ;;
+            "output "*) printf '%s\n' "${line#output }" ;;
             "exit $$ "[0-9]) echo end >&3; exit "${line##* }" ;;
             *) return 1 ;;
         esac

@@ -7,6 +7,7 @@ import { describeError } from '../core/base/failure.ts';
 import { seconds } from '../core/base/time.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { OCF } from '../core/model/operation-status.ts';
+import { formatRestLine } from '../core/model/rest-line.ts';
 import { attribute } from '../core/xml/element.ts';
 import type { LinkOptions } from './cluster-link.ts';
 import { endResident, mayStay, type Outcome, serveMonitors, startResident } from './resident.ts';
@@ -18,12 +19,12 @@ export interface Agent {
   readonly type: string;
   /** Its name for `bin/launch`. */
   readonly program: string;
-  /** A recurring monitor calls `onSettled` if the resident may perform the next one. */
+  /** A recurring monitor calls `onSettled` if the resident may perform the next one. `restingPids` are for `rest-line.ts`. */
   readonly runAction: (
     name: string,
     environment: Environment,
     request: Connection['request'],
-    onSettled: () => void,
+    onSettled: (restingPids?: readonly number[]) => void,
   ) => Promise<number | Problem>;
 }
 
@@ -105,13 +106,15 @@ export const toProblem = (error: unknown): Problem => [OCF.unknownError, describ
 async function performAction(agent: Agent, name: string, environment: Environment): Promise<Outcome> {
   const { request, close } = connectLazily(agent.type, environment);
   let isSettled = false;
+  let output: string | undefined;
   const result = await agent
-    .runAction(name, environment, request, () => {
+    .runAction(name, environment, request, restingPids => {
       isSettled = true;
+      output = restingPids && formatRestLine(restingPids);
     })
     .catch(toProblem);
   close();
-  return { status: reportResult(result), isSettled };
+  return { status: reportResult(result), isSettled, output };
 }
 
 /** Returns the exit status. `name` is an action of OCF, or `resident`. */
@@ -125,6 +128,7 @@ export async function performCommand(agent: Agent, name: string, environment: En
   // A validation changes nothing, and any account can run it.
   if (name !== 'validate-all') await endResident(runFolder);
   const outcome = await performAction(agent, name, environment);
+  if (outcome.output !== undefined) process.stdout.write(`${outcome.output}\n`);
   if (mayStay(outcome, environment))
     await attempt(() => startResident(runFolder, { program: agent.program }));
   return outcome.status;

@@ -40,6 +40,8 @@ export interface Outcome {
   readonly status: number;
   /** The action was a recurring monitor, and has left nothing to do. */
   readonly isSettled: boolean;
+  /** One line for stdout. */
+  readonly output?: string | undefined;
 }
 
 type Perform = (environment: Environment, action: 'monitor' | 'notify') => Promise<Outcome>;
@@ -150,6 +152,7 @@ async function answerRequest(request: string, perform: Perform): Promise<number 
       () => perform(environment, isNotification ? 'notify' : 'monitor'),
       send,
     );
+    if (outcome.output !== undefined) send(`output ${outcome.output}\n`);
     send(`exit ${pid} ${outcome.status}\n`);
 
     // A switchover has several rounds of notifications.

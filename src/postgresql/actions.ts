@@ -11,7 +11,7 @@ import { endArchiving, endRepair, isArchiving, isRepairing, withFailedRepair } f
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { applyClusterSettings, describeClusterSettings, inspectClusterSettings } from './cluster-file.ts';
-import type { Context, Occasion } from './context.ts';
+import type { Context, Occasion, Settlement } from './context.ts';
 import {
   findFullFolder,
   getSidePath,
@@ -84,16 +84,17 @@ async function withdrawUnlessRecorded({ cluster, node }: Context): Promise<void>
 }
 
 /**
- * Returns whether nothing is left to do. A refused connection, a slow query or a silent cluster is no reason to restart the database:
+ * Returns nothing if work is left. A refused connection, a slow query or a silent cluster is no reason to restart the database:
  * the next monitor tries again.
  */
-async function tend(context: Context, occasion: Occasion = {}): Promise<boolean> {
+async function tend(context: Context, occasion: Occasion = {}): Promise<Settlement | undefined> {
   const { instance, run, cluster } = context;
   const begin = uptime();
+  await attempt(() => run.delete('server-ended'));
   await attempt(() => addAccepted(instance, []));
   await attempt(() => rememberTablespaces(instance));
   try {
-    let isSettled = false;
+    let settlement: Settlement | undefined;
     if (isRepairing(context)) {
       await cluster.read();
       const report = { ...reportWithoutServer(context), state: 'repairing' } as const;
@@ -104,19 +105,19 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
       });
     } else {
       if (occasion.mayRepair) await attempt(() => applyClusterSettings(context));
-      isSettled = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
+      settlement = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
       if (occasion.mayRepair) await attempt(() => inspectClusterSettings(context));
       await cluster.publish(describeClusterSettings(context));
     }
     run.update({ silentSince: undefined });
-    return isSettled;
+    return settlement;
   } catch (error) {
     const isSilent = await recordSilence(context, error, begin).catch(() => false);
     const state = formatState('hindered', describeError(error));
     await attempt(() => cluster.publish({ state }));
     if (isSilent && !isPromoted(context)) await attempt(() => withdrawUnlessRecorded(context));
     await attempt(() => logDecision(context, 'state', state));
-    return false;
+    return undefined;
   }
 }
 
@@ -128,8 +129,11 @@ function rejectRewind({ instance, run }: Context): boolean {
   return true;
 }
 
-/** Starts no server on data that wait for a copy, or for a person's recovery. */
-async function launch(context: Context): Promise<void> {
+/**
+ * Starts no server on data that wait for a copy, or for a person's recovery. With `mayDefer`, a crashed primary leaves its start to the
+ * first monitor, because the promotion of its successor waits for this action.
+ */
+async function launch(context: Context, { mayDefer = false } = {}): Promise<'deferred' | undefined> {
   const { instance, run, cluster } = context;
   checkNoSingleUser(instance);
   noticeNewData(instance);
@@ -137,7 +141,10 @@ async function launch(context: Context): Promise<void> {
   // Data that a person has given up can also have WAL that the archive needs.
   if (hasData(instance) && !hasRecoverySignal(instance) && !isArchiving(context))
     await attempt(() => setAsideUnarchived(instance));
-  if (!hasUsableData(instance) || hasRecoverySignal(instance)) return run.update({ expectsServer: false });
+  if (!hasUsableData(instance) || hasRecoverySignal(instance)) {
+    run.update({ expectsServer: false });
+    return undefined;
+  }
   await attempt(() => rememberData(instance));
   await attempt(() => applyClusterSettings(context));
   const control = readControl(instance);
@@ -157,13 +164,21 @@ async function launch(context: Context): Promise<void> {
     );
   returnTimelines(instance);
   await attempt(() => rememberWalFolder(instance));
-  run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
+
   // The standby of a crashed primary takes over. If the recovery fails, a monitor reports that.
   const delaysFailover =
     control.wasPrimary &&
     !control.isShutDown &&
     reading.record?.primary === context.node &&
     hasSuccessor(reading);
+  // After work by hand, this copy can have confirmed commits that the successor lacks.
+  const isOrdinary = !isManual && !hasSideFile(instance, 'outside-run');
+  if (mayDefer && delaysFailover && isOrdinary) {
+    run.update({ expectsServer: false });
+    return 'deferred';
+  }
+
+  run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
   try {
     await startServer(context, control, { delaysFailover });
     await attempt(() => rememberTargets(instance));
@@ -177,13 +192,18 @@ async function launch(context: Context): Promise<void> {
     if (!needsCopy) throw error;
     run.update({ expectsServer: false });
   }
+  return undefined;
 }
 
 async function start(context: Context): Promise<number> {
   if (context.run.state === undefined || !(isRepairing(context) || findPostmaster(context.instance))) {
     await checkSameData(context);
     await shutDown(context);
-    await launch(context);
+    if ((await launch(context, { mayDefer: true })) === 'deferred') {
+      // After a boot, the successor has not seen the mark of this copy yet (rule 5).
+      await publishStop(context);
+      return OCF.ok;
+    }
   }
   await tend(context);
   return OCF.ok;
@@ -311,6 +331,7 @@ async function monitor(context: Context): Promise<number> {
     if (problem !== undefined)
       return fail(context, isPrimary ? OCF.failedPromoted : OCF.unknownError, problem);
   } else if (state === undefined || (state.expectsServer && !rejectRewind(context))) {
+    if (state !== undefined) await attempt(() => run.write('server-ended', ''));
     // A backend can outlive its postmaster, and only a stop ends it.
     const hasOrphans = isProbe && listServerProcesses(instance).length > 0;
     return fail(
@@ -323,18 +344,18 @@ async function monitor(context: Context): Promise<number> {
 }
 
 async function tendInMonitor(context: Context, { isProbe }: { readonly isProbe: boolean }): Promise<number> {
-  const isSettled = await tend(context, { mayRepair: !isProbe });
+  const settlement = await tend(context, { mayRepair: !isProbe });
 
   // The verdict follows the query, so that a server that answers again has not failed.
   const hang = describeHang(context);
   if (hang !== undefined)
     return fail(context, isPromoted(context) ? OCF.failedPromoted : OCF.unknownError, hang);
 
-  if (isSettled && !isProbe) context.onSettled?.();
+  if (settlement !== undefined && !isProbe) context.onSettled?.(settlement.restingPids);
   return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
 }
 
-/** After a repair, with or without success, and after a demotion that has started no server. */
+/** After a repair, with or without success, and after a demotion or a start that has started no server. */
 async function resume(context: Context): Promise<void> {
   const { run, instance, cluster } = context;
   await endRepair(context);
@@ -387,7 +408,7 @@ export const ACTIONS: Readonly<Record<string, (context: Context) => Promise<numb
   promote,
   demote,
   notify,
-  // The next monitor applies `strict`.
+  // The next monitor applies `strict` and `site_attribute`.
   'reload-agent': async () => OCF.ok,
   'validate-all': async () => OCF.ok,
 };

@@ -15,7 +15,7 @@ import type { Environment } from '../client/open.ts';
 import { lookUp } from '../core/base/table.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { AGENT } from '../core/postgresql/attributes.ts';
+import { AGENT, SITE_PARAMETER } from '../core/postgresql/attributes.ts';
 import { awaitAs, joinGroups } from './account.ts';
 import { ACTIONS } from './actions.ts';
 import type { ArchivingJob } from './archiving.ts';
@@ -43,7 +43,7 @@ export async function runAction(
   name: string,
   environment: Environment,
   request: Connection['request'],
-  onSettled = () => {},
+  onSettled: Parameters<Agent['runAction']>[3] = () => {},
 ): Promise<number | Problem> {
   const action = lookUp(ACTIONS, name);
   if (action === undefined) return [OCF.unimplemented, `unknown action "${name}"`];
@@ -65,6 +65,7 @@ export async function runAction(
     run: new RunFolder(locateRunFolder(AGENT.type, environment)),
     cluster: new Cluster(options),
     isStrict: parseBoolean(environment.OCF_RESKEY_strict ?? '') === true,
+    siteAttribute: environment[`OCF_RESKEY_${SITE_PARAMETER}`] || undefined,
     timeoutMs: Number(readMeta('timeout')) || 60_000,
     onSettled,
   };

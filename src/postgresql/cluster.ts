@@ -100,6 +100,12 @@ export class Cluster {
     return cib !== undefined && wouldPromote(cib, { resource, primary: node, standby });
   }
 
+  async listNodesAtOtherSites(attribute: string): Promise<readonly string[]> {
+    const cib = await this.readCib();
+    const { readNodesAtOtherSites } = await import('./succession.ts');
+    return cib === undefined ? [] : readNodesAtOtherSites(cib, { attribute, node: this.#options.node });
+  }
+
   /** Sends the values that have changed. The score is last, because it can cause a promotion. */
   async publish(publication: Publication): Promise<void> {
     const names = nameAttributes(this.#options.resource);

@@ -9,11 +9,19 @@ export interface Context {
   readonly cluster: Cluster;
   readonly node: string;
   readonly isStrict: boolean;
+  /** The name of the node attribute with the site of each node. */
+  readonly siteAttribute?: string | undefined;
   readonly timeoutMs: number;
   /** The value of `OCF_RESKEY_CRM_meta_NAME`, or an empty text. */
   readonly readMeta: (name: string) => string;
   /** A recurring monitor calls it if it leaves nothing to do. */
-  readonly onSettled?: () => void;
+  readonly onSettled?: (restingPids?: readonly number[]) => void;
+}
+
+/** The result of the care for a copy that leaves the agent nothing to do. */
+export interface Settlement {
+  /** Present if the copy is at rest: see rest.ts. */
+  readonly restingPids: readonly number[] | undefined;
 }
 
 /** What an action adds to the usual care for a copy. */

@@ -18,7 +18,7 @@ import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { reportClusterSettings } from './cluster-file.ts';
 import { watchConnections } from './connections.ts';
-import type { Context, Occasion } from './context.ts';
+import type { Context, Occasion, Settlement } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
@@ -31,6 +31,7 @@ import { findOwnAddress } from './own-address.ts';
 import { endRecovery } from './promotion.ts';
 import { dropCopySlots, query, readRows, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark } from './reports.ts';
+import { findPrimaryRest } from './rest.ts';
 import { findPostmaster, reloadServer } from './server.ts';
 import {
   canResumeRecycling,
@@ -177,11 +178,11 @@ async function keepWalForStandbys(context: Context, reading: Reading, facts: Ser
 /** One standby leaves, the next one enters, and the result is published. */
 const ROUNDS = 3;
 
-/** Returns whether no step is left. */
+/** Returns nothing while a step is left. */
 export async function tendPrimary(
   context: Context,
   { successor, mayRepair }: Occasion = {},
-): Promise<boolean> {
+): Promise<Settlement | undefined> {
   const { instance, cluster, run } = context;
   for (let round = 1; ; round += 1) {
     const reading = await cluster.read();
@@ -212,7 +213,7 @@ export async function tendPrimary(
     )
       continue;
     await tendSurroundings(context, reading, facts, { mayRepair, isSettled: steps.length === 0 });
-    return steps.length === 0;
+    return steps.length === 0 ? { restingPids: findPrimaryRest(context, reading, facts) } : undefined;
   }
 }
 

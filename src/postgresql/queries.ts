@@ -79,6 +79,7 @@ export function checkPrimary(instance: Instance, primary: PlacedReport, timeoutM
 }
 
 interface Sender {
+  readonly pid: number;
   readonly name: string;
   readonly state: string;
   readonly flushed: number | null;
@@ -113,6 +114,8 @@ export interface ServerFacts {
   /** The end of the WAL on the disk. It is read after all other facts. */
   readonly flushed: number;
   readonly isStreaming: boolean;
+  /** The process that receives the WAL of a standby which streams. */
+  readonly receiverPid: number | null;
   /** It has a `recovery_min_apply_delay`. */
   readonly isDelayed: boolean;
   /** The end of the WAL that a streaming standby has received. Unlike `flushed`, it can be on a timeline that the replay has not reached. */
@@ -151,6 +154,8 @@ export interface ServerFacts {
 const IS_VALID = `(wal_status IS DISTINCT FROM 'lost' AND to_jsonb(slot) ->> 'invalidation_reason' IS NULL
   AND to_jsonb(slot) ->> 'conflicting' IS DISTINCT FROM 'true')`;
 
+const STREAMING_RECEIVER = `pg_stat_get_wal_receiver() WHERE status = 'streaming' AND sender_host IS NOT NULL`;
+
 const STANDBY_SLOT_PREFIX = 'pacemaker_standby_';
 
 const selectSyncSlots = (condition: string): string =>
@@ -162,7 +167,8 @@ const selectSyncSlots = (condition: string): string =>
 const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
   'replayed', pg_last_wal_replay_lsn() - '0/0',
-  'isStreaming', EXISTS (SELECT FROM pg_stat_get_wal_receiver() WHERE status = 'streaming' AND sender_host IS NOT NULL),
+  'isStreaming', EXISTS (SELECT FROM ${STREAMING_RECEIVER}),
+  'receiverPid', (SELECT pid FROM ${STREAMING_RECEIVER}),
   'isDelayed', current_setting('recovery_min_apply_delay') <> '0',
   'received', coalesce(pg_last_wal_receive_lsn() - '0/0', 0),
   'recoveryWait', (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'),
@@ -171,7 +177,7 @@ const FACTS = `SELECT jsonb_build_object(
   'clientLimit', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
     - coalesce(current_setting('reserved_connections', true)::int, 0),
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
-  'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'state', state,
+  'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'pid', pid, 'state', state,
     'flushed', flush_lsn - '0/0', 'isSynchronous', sync_priority > 0) FROM pg_stat_get_wal_senders()),
   'idleSlots', ARRAY(SELECT jsonb_build_object('name', slot_name, 'holdsWal', restart_lsn IS NOT NULL AND wal_status <> 'lost',
     'holdsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)

@@ -14,7 +14,7 @@ export interface Leader {
 
 /** Times are seconds since the boot. */
 interface RunState {
-  /** False while the copy has no usable data, is being repaired, or awaits the monitor after its demotion. */
+  /** False while the copy has no usable data, is being repaired, or awaits the monitor after its demotion or crash. */
   readonly expectsServer: boolean;
   readonly hasCrashed?: boolean;
   /** It stays if the action fails, because the server can still complete the promotion. */
@@ -61,6 +61,14 @@ interface RunState {
     readonly epoch: string | undefined;
     readonly until: number;
   }[];
+  /** The nodes at another site than this primary. */
+  readonly distant?: {
+    readonly nodes: readonly string[];
+    readonly epoch: string | undefined;
+    readonly until: number;
+  };
+  /** From when each standby may replace the synchronous one because of its site. */
+  readonly probations?: readonly (readonly [node: string, end: number | 'away'])[] | undefined;
   /** The nodes on which this version of the configuration allows a copy. */
   readonly allowed?: { readonly epoch: string | undefined; readonly nodes: readonly string[] };
   /** While a standby is away: the further WAL that the primary keeps. It is 0 after the disk has run low. */
@@ -88,7 +96,15 @@ interface RunState {
     | undefined;
 }
 
-type RunFile = 'state' | 'postgresql.conf' | 'candidate.conf' | 'progress' | 'stamp' | 'archive-problem';
+type RunFile =
+  | 'state'
+  | 'postgresql.conf'
+  | 'candidate.conf'
+  | 'progress'
+  | 'stamp'
+  | 'archive-problem'
+  /** With this file, the agent's script answers a notification without a start of Node.js. */
+  | 'server-ended';
 
 export class RunFolder {
   readonly path: string;

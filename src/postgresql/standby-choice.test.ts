@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { type TestContext, test } from 'node:test';
 import { formatPrimitive, formatSet, readStatedCluster } from '../../test/support/clusters/stated-cluster.ts';
 import { createCopy, onFirstTimeline } from '../../test/support/hosts/fake-postgresql.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
@@ -82,4 +84,72 @@ for (const [title, copiesOfB, copiesOfC, expected] of [
     const senders = db.peers.map(({ node }) => ({ name: node, state: 'streaming', flushed: 256 }));
     const facts = { position, senders, flushed: 256, standbyNames: '"c"', failoverSlots: [{ name: 'feed' }] };
     assert.equal((await chooseStandby(db.context, await cluster.read(), facts, undefined)).wanted, expected);
+  });
+
+/** The primary a and the standby b are at one site, and c is at another. b is closer behind. */
+function createSites(context: TestContext, siteAttribute: string | undefined) {
+  const db = createCopy(context);
+  const { cluster } = db.context;
+  const scheduler = context.mock.method(cluster, 'wouldPromote', async (_node: string) => true);
+  const sites = context.mock.method(cluster, 'listNodesAtOtherSites', async () => ['c']);
+  const position = onFirstTimeline(256);
+  db.peers = ['b', 'c'].map(node => ({ node, state: 'standby', position }));
+
+  const choose = async ({ awaited = 'b', streaming = ['b', 'c'], absent = [] } = {}) => {
+    const senders = streaming.map((name, i) => ({ name, state: 'streaming', flushed: 256 - i }));
+    const facts = { position, senders, flushed: 256, standbyNames: `"${awaited}"`, failoverSlots: [] };
+    const reading = { ...(await cluster.read()), absent };
+    return (await chooseStandby({ ...db.context, siteAttribute }, reading, facts, undefined)).wanted;
+  };
+  return { db, choose, scheduler, sites };
+}
+
+test('with the parameter, a standby at another site replaces the synchronous one', async context => {
+  assert.equal(await createSites(context, 'room').choose(), 'c');
+});
+
+test('without the parameter, the agent reads no site', async context => {
+  const { choose, sites } = createSites(context, undefined);
+  assert.equal(await choose(), 'b');
+  assert.equal(sites.mock.callCount(), 0);
+});
+
+test('a standby at another site is not preferred if it is delayed, or may not be promoted', async context => {
+  const { db, choose, scheduler } = createSites(context, 'room');
+  const { peers } = db;
+  db.peers = peers.map(peer => ({ ...peer, isDelayed: peer.node === 'c' }));
+  assert.equal(await choose(), 'b');
+
+  db.peers = peers;
+  scheduler.mock.mockImplementation(async node => node === 'b');
+  assert.equal(await choose(), 'b');
+});
+
+test('a failure to read the sites does not prevent the choice', async context => {
+  const { choose, sites } = createSites(context, 'room');
+  sites.mock.mockImplementation(() => Promise.reject(new Error('no answer')));
+  assert.equal(await choose({ awaited: 'lost' }), 'b');
+});
+
+for (const [title, before] of [
+  ['has lost its connection', [{}, { streaming: ['b'] }]],
+  ['was absent at the promotion', [{ streaming: ['b'], absent: ['c'] }]],
+] as const)
+  test(`a standby at another site that ${title} first streams for five minutes`, async context => {
+    let now = 1000;
+    const clock = context.mock.method(os, 'uptime', () => now);
+    context.after(() => {
+      clock.mock.restore();
+      syncBuiltinESMExports();
+    });
+    const { choose } = createSites(context, 'room');
+    for (const situation of before) await choose(situation);
+
+    assert.equal(await choose(), 'b');
+    assert.equal(await choose({ awaited: 'lost' }), 'c', 'the standby changes anyway');
+    assert.equal(await choose({ awaited: 'c' }), 'c', 'it is the synchronous one already');
+    now += 299;
+    assert.equal(await choose(), 'b');
+    now += 1;
+    assert.equal(await choose(), 'c');
   });

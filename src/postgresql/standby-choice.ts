@@ -1,11 +1,13 @@
 /** Chooses the synchronous standby. Only that one can take over, so the scheduler must be willing to promote it (rule 13). */
 import { uptime } from 'node:os';
 import { holds } from '../core/postgresql/position.ts';
+import { rankStandbys } from '../core/postgresql/standby-rank.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
 import { MEGABYTE } from './files.ts';
 import type { ServerFacts } from './queries.ts';
 import { parseStandbyNames } from './settings.ts';
+import { followReturns, listDistantNodes } from './standby-sites.ts';
 
 /** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
 export const MAX_LAG_BYTES = 16 * MEGABYTE;
@@ -61,24 +63,33 @@ function countMissingSlots({ peers }: Reading, { failoverSlots }: ServerFacts, s
   return failoverSlots.filter(({ name }) => !copies.some(copy => copy.name === name && copy.isReady)).length;
 }
 
+async function rankCandidates(
+  context: Context,
+  reading: Reading,
+  facts: ServerFacts,
+): Promise<readonly string[]> {
+  const streaming = listCandidates(context, reading, facts);
+  const returned = followReturns(context, reading, streaming);
+  const distant = streaming.length > 1 ? await listDistantNodes(context) : [];
+
+  const candidates = streaming.map(node => ({
+    node,
+    isDelayed: reading.peers.some(peer => peer.node === node && peer.isDelayed),
+    missingSlots: countMissingSlots(reading, facts, node),
+    isAwaited: node === parseStandbyNames(facts.standbyNames),
+    isAtOtherSite: distant.includes(node),
+    hasJustReturned: returned.includes(node),
+  }));
+  return rankStandbys(candidates).map(({ node }) => node);
+}
+
 export async function chooseStandby(
   context: Context,
   reading: Reading,
   facts: ServerFacts,
   successor: string | undefined,
 ): Promise<{ readonly wanted: string | undefined; readonly reason: string }> {
-  const awaited = parseStandbyNames(facts.standbyNames);
-  const isDelayed = (name: string): boolean =>
-    reading.peers.some(peer => peer.node === name && peer.isDelayed);
-  // A delayed standby is last: its promotion is slow, and ends its protection against mistakes.
-  // A standby that has returned gets no copy of a slot while its consumer is away, which can last for days.
-  // During a change of the standby, no node can take over. So the present one is first among the others.
-  const candidates = listCandidates(context, reading, facts).toSorted(
-    (left, right) =>
-      Number(isDelayed(left)) - Number(isDelayed(right)) ||
-      countMissingSlots(reading, facts, left) - countMissingSlots(reading, facts, right) ||
-      Number(right === awaited) - Number(left === awaited),
-  );
+  const candidates = await rankCandidates(context, reading, facts);
   const [first] = candidates;
   if (first === undefined) return { wanted: undefined, reason: 'no standby streams close behind' };
   if (successor !== undefined && candidates.includes(successor))

@@ -18,7 +18,7 @@ import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import { reportClusterSettings } from './cluster-file.ts';
 import { watchConnections } from './connections.ts';
-import type { Context, Occasion } from './context.ts';
+import type { Context, Occasion, Settlement } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { describeDisconnection, tryConnection } from './disconnection.ts';
 import { MEGABYTE } from './files.ts';
@@ -29,6 +29,7 @@ import { logDecision } from './log.ts';
 import { protectOutsideCommits } from './outside-run.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark, reportWithoutServer, withManualWork } from './reports.ts';
+import { findStandbyRest } from './rest.ts';
 import {
   findPostmaster,
   hasRecoverySignal,
@@ -135,8 +136,11 @@ export function setSource(context: Context, primary: Report | undefined, facts?:
     reloadServer(context.instance);
 }
 
-/** Returns whether the standby streams from the primary, and needs nothing else. */
-export async function tendStandby(context: Context, { mayRepair }: Occasion = {}): Promise<boolean> {
+/** Returns nothing while the server starts, or needs a repair or a restart. */
+export async function tendStandby(
+  context: Context,
+  { mayRepair }: Occasion = {},
+): Promise<Settlement | undefined> {
   const { instance, cluster, run } = context;
   const reading = await cluster.read();
   const { local, facts } = observeStandby(context, reading);
@@ -173,7 +177,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
         run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
       ),
     });
-    return false;
+    return undefined;
   }
   const needsWal = facts !== undefined && !facts.isStreaming && facts.recoveryWait !== 'RecoveryApplyDelay';
   if (primary === undefined || !needsWal) run.update({ disconnection: undefined });
@@ -191,7 +195,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const history = findPrimary(view)?.position;
   if (mayRepair && history !== undefined && course.kind !== 'wait')
     await attempt(() => tendBacklog(context, history, { isFinal: course.kind === 'follow' }));
-  if (facts === undefined) return false;
+  if (facts === undefined) return undefined;
   deleteSideFiles(instance, 'rewound');
   if (facts.isStreaming) await recordStreaming(context, facts, primary);
   dropCopySlots(instance, facts, []);
@@ -200,9 +204,9 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
     // The next monitor starts it with the values of the primary.
     run.update({ expectsServer: false });
     await stopServer(instance, context.timeoutMs / 3);
-    return false;
+    return undefined;
   }
-  return course.kind === 'follow' && facts.isStreaming;
+  return { restingPids: findStandbyRest(context, reading, { facts, primary, score }) };
 }
 
 async function recordStreaming(

@@ -1,5 +1,6 @@
 /** Bans, rules, colocations and maintenance can all keep the promoted role from a node. Only the scheduler weighs them all. */
 import { sectionOf } from '../core/cib/sections.ts';
+import { listNodesAtOtherSites } from '../core/health/database-sites.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { nameAttributes, SCORES } from '../core/postgresql/attributes.ts';
 import { findPlaces } from '../core/rehearsal/pins.ts';
@@ -22,6 +23,11 @@ export function isFencingOn(cib: XmlElement): boolean {
   const { fencingEnabled, haveFencing } = readClusterStatus({ cib, ...hostTime() }).options;
   return fencingEnabled && haveFencing;
 }
+
+export const readNodesAtOtherSites = (
+  cib: XmlElement,
+  place: Parameters<typeof listNodesAtOtherSites>[1],
+): readonly string[] => listNodesAtOtherSites(readClusterStatus({ cib, ...hostTime() }), place);
 
 /** Schedules with the scores of a failover in which only `standby` is in the record. */
 export function wouldPromote(cib: XmlElement, { resource, primary, standby }: Succession): boolean {

@@ -9,7 +9,7 @@ import { query } from './queries.ts';
 import { listTablespaceFolders } from './tablespaces.ts';
 
 /** A database can have many files, so not each monitor lists them. */
-const LOOK_SECONDS = 20;
+const LOOK_SECONDS = 10;
 
 const measureFile = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
 

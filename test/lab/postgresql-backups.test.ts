@@ -65,7 +65,7 @@ testOnHosts(
       await site.run('node1', 'crm resource switchover postgresql node2');
       const time = await site.query('node2', 'SELECT now()');
       await site.query('node2', 'DROP TABLE sales');
-      await site.run('node1', 'sleep 8; crm -w node standby node3');
+      await site.run('node1', 'sleep 25; crm -w node standby node3');
       assert.match(await follow('postgresql-restore'), /present data stay on node2/);
       assert.match(await site.run('node2', 'crm cluster health', 1), /stopped for a restore of node1/);
       assert.match(
@@ -83,7 +83,7 @@ testOnHosts(
     });
     await context.test('a replay of the archive keeps a row that only the WAL of the nodes has', async () => {
       await site.query('node1', 'CREATE TABLE late AS SELECT 1 id');
-      await site.run('node1', 'sleep 8; crm -w node standby node2 node3');
+      await site.run('node1', 'sleep 25; crm -w node standby node2 node3');
       await site.query('node1', "ALTER SYSTEM SET archive_command = 'false'");
       await site.query('node1', 'SELECT pg_reload_conf()');
       await site.run('node2', 'crm -F cluster stop node1 && crm -w node online node2 node3');

@@ -86,7 +86,7 @@ for (const servers of [2, 3])
         await site.run('node2', RESTART, 1),
         /unrecognized configuration parameter "shared_bufers"/,
       );
-      await site.run('node2', 'systemctl start pacemaker-web; sleep 10');
+      await site.run('node2', 'systemctl start pacemaker-web; sleep 15');
       assert.match(await site.run('node2', RESTART_BY_API), /have an error: line 1 of \S+new.conf/);
 
       await setOnAll(hosts, "shared_preload_libraries = 'pg_stat_statement'");

@@ -3,8 +3,11 @@ import assert from 'node:assert/strict';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { DATA } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
-import { installUnnoticed } from './postgresql-upgrade.ts';
+import { expectUnnoticed, installUnnoticed } from './postgresql-upgrade.ts';
 import { buildReleasedPackage, PREVIOUS } from './releases.ts';
+
+const LENGTHEN_INTERVALS =
+  "crm configure filter 'sed -e s/interval=2s/interval=10s/ -e s/interval=3s/interval=11s/' postgresql-server";
 
 /** Commits wait for the paused standby, so the primary has WAL that its successor lacks. */
 async function losePrimary(site: DatabaseSite): Promise<void> {
@@ -51,6 +54,14 @@ testOnHosts(
     });
     await context.test('the primary keeps running during its upgrade', () =>
       installUnnoticed(site, 'node2', newPackage),
+    );
+    await context.test('the new intervals and the parameter for sites restart no server', () =>
+      expectUnnoticed(site, async () => {
+        await site.run('node1', LENGTHEN_INTERVALS);
+        for (const change of ['set site_attribute room', 'delete site_attribute'])
+          await site.run('node1', `crm -w resource param postgresql-server ${change}`);
+        assert.match(await site.run('node1', 'cibadmin -Q -o status'), /postgresql-server_monitor_11000/);
+      }),
     );
     await context.test(
       'the release before continues on a timeline of this release, and can fail over',

@@ -14,8 +14,11 @@ const identifyServers = (site: DatabaseSite) =>
     ),
   );
 
-export async function installUnnoticed(site: DatabaseSite, node: string, packageFile: string): Promise<void> {
+export async function expectUnnoticed(site: DatabaseSite, change: () => Promise<unknown>): Promise<void> {
   const before = [await site.expectWhole(), await identifyServers(site)];
-  await upgradeHost(site.hosts, node, packageFile);
+  await change();
   assert.deepEqual([await site.expectWhole(), await identifyServers(site)], before);
 }
+
+export const installUnnoticed = (site: DatabaseSite, node: string, packageFile: string): Promise<void> =>
+  expectUnnoticed(site, () => upgradeHost(site.hosts, node, packageFile));

@@ -23,7 +23,8 @@ for (const bounds of [
   { ...TWO, hasArchive: true },
   { ...TWO, promotions: 1 + MORE, restore: 'person', hasArchive: true },
   { nodes: 3, commits: MORE, promotions: 1, restore: 'person' },
-  ...(MORE ? [{ nodes: 3, commits: 1, promotions: 2 }] : []),
+  { nodes: 4, commits: 1, promotions: 0, sites: 'aabb' },
+  { nodes: 3, commits: 1, promotions: 1 + MORE, sites: 'aab' },
 ] as const) {
   test(`PostgreSQL loses no confirmed commit: ${JSON.stringify(bounds)}`, context => {
     const { states, violation, trace } = explore(bounds);
@@ -32,6 +33,16 @@ for (const bounds of [
     context.diagnostic(`${states} states`);
   });
 }
+
+test('the model of PostgreSQL fails without the preference for another site', () => {
+  const rankStandbys: Rules['rankStandbys'] = candidates =>
+    RULES.rankStandbys(candidates.map(candidate => ({ ...candidate, isAtOtherSite: false })));
+  const { violation } = explore(
+    { nodes: 4, commits: 1, promotions: 0, sites: 'aabb' },
+    { ...RULES, rankStandbys },
+  );
+  assert.equal(violation, 'no node at another site can be promoted');
+});
 
 type Change = (steps: readonly Step[], view: View) => readonly Step[];
 

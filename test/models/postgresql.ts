@@ -26,12 +26,14 @@ import {
   parseHistory,
 } from '../../src/core/postgresql/position.ts';
 import { type DatabaseRecord, formatRecord } from '../../src/core/postgresql/record.ts';
+import { rankStandbys } from '../../src/core/postgresql/standby-rank.ts';
 import { search } from './search.ts';
 
 export const RULES = {
   planPromotion,
   planReplication,
   chooseCourse,
+  rankStandbys,
   isManualTimeline,
   belongsInArchive,
   stampsWithPromotion: true,
@@ -48,6 +50,8 @@ export interface Bounds {
   /** `person`: a person restores or promotes one copy, and decides about it at any later time. */
   readonly restore?: 'record' | 'disk' | 'person';
   readonly hasArchive?: boolean;
+  /** A letter for the site of each node. */
+  readonly sites?: string;
 }
 
 interface Disk {
@@ -258,6 +262,41 @@ function moveMark(state: State, node: string, confirmed: string): State {
     : withDisk(state, node, { mark: confirmed });
 }
 
+/**
+ * `serve` tries each choice of a standby, so no preference can lose a commit. This checks its purpose: once the primary has no step left
+ * towards the standby that it prefers among any that stream, a node outside of its site takes over with all confirmed commits.
+ */
+function* loseSite(state: State, { node, awaited }: Leader, rules: Rules, sites: string): Moves {
+  const survivors = listOthers(state, node).filter(other => sites[Number(other)] !== sites[Number(node)]);
+  const canTakeOver = (survivor: string): boolean => {
+    const present = survivors.filter(other => other !== survivor);
+    const isChosen = !isExpectedFailure(rules.planPromotion(look(state, survivor, rules, present)));
+    return isChosen && !lacks(getDisk(state, survivor).log, state.confirmed);
+  };
+
+  for (const streaming of listSubsets(listOthers(state, node))) {
+    if (!streaming.some(other => survivors.includes(other))) continue;
+    const [first] = rules.rankStandbys(
+      streaming.map(other => ({
+        node: other,
+        isDelayed: false,
+        missingSlots: 0,
+        isAwaited: other === awaited,
+        isAtOtherSite: survivors.includes(other),
+        hasJustReturned: false,
+      })),
+    );
+    const facts = { system: SYSTEM, generation: GENERATION, awaited, wanted: first?.node };
+    const plan = rules.planReplication(look(state, node, rules), facts);
+    const isSettled = !isExpectedFailure(plan) && plan.length === 0;
+    if (isSettled && !survivors.some(canTakeOver))
+      yield [
+        `[${streaming}] stream, and the site of ${node} is lost`,
+        'no node at another site can be promoted',
+      ];
+  }
+}
+
 function* serve(state: State, { node, awaited, steps }: Leader, rules: Rules, bounds: Bounds): Moves {
   const { log } = getDisk(state, node);
   // Work by hand excuses no loss: only the person's decision does.
@@ -414,6 +453,8 @@ function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
   yield* performStep(state, leader, rules, bounds);
   if (!leader.isPromoted) return;
   yield* serve(state, leader, rules, bounds);
+  if (bounds.sites !== undefined && leader.steps.length === 0)
+    yield* loseSite(state, leader, rules, bounds.sites);
   for (const node of listOthers(state, leader.node))
     yield* follow(state, node, getDisk(state, leader.node), rules);
 }

@@ -87,6 +87,8 @@ test(
       await a.losePower();
       a.shell('rm data/pg_wal/archive_status/*.ready');
       await a.perform('start');
+      // A crashed primary with a successor starts its server only now.
+      await a.monitor();
       assert.match(readHole(a), new RegExp(`up to ${segments[1]} `));
       await site.promote(a);
       assert.equal(readHole(a), '', 'the server has got its files back');

@@ -7,9 +7,10 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { OCF } from '../../src/core/model/operation-status.ts';
+import { readMark, writeSideFile } from '../../src/postgresql/data-folder.ts';
 import { prependDurably } from '../../src/postgresql/files.ts';
 import { RunFolder } from '../../src/postgresql/run-state.ts';
-import { listServerProcesses, reloadServer } from '../../src/postgresql/server.ts';
+import { findPostmaster, listServerProcesses, reloadServer } from '../../src/postgresql/server.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
 import { sendSignal } from '../../src/system/process-table.ts';
 import { awaitRows, createSite, type Host, type Hosts, insert, REQUIRES_POSTGRESQL } from './site.ts';
@@ -100,5 +101,59 @@ test('the agent names the cause of a wrong rule or setting', REQUIRES_POSTGRESQL
     assert.equal(await reportAfter('shared_buffers = 3MB'), undefined);
     assert.match(await reportAfter('shared_bufers = 3MB'), /^line \d+ of .*host.conf$/);
     assert.match(await reportAfter("'"), /^line \d+ of .*host.conf$/);
+  });
+});
+
+test('a crashed primary leaves its restart to its first monitor', REQUIRES_POSTGRESQL, async context => {
+  const site = await createSite(context, ['a', 'b']);
+  const [a, b] = site.hosts as Hosts;
+
+  await context.test(
+    'before the crash, each copy is at rest with the processes of the replication',
+    async () => {
+      for (const [host, view] of [
+        [a, 'pg_stat_replication'],
+        [b, 'pg_stat_wal_receiver'],
+      ] as const) {
+        const onSettled = context.mock.fn();
+        await host.run('monitor', { interval: '10000' }, onSettled);
+        const pids = [findPostmaster(host.instance).pid, Number(host.sql(`SELECT pid FROM ${view}`))];
+        assert.deepEqual(onSettled.mock.calls[0].arguments, [pids]);
+      }
+    },
+  );
+
+  const recover = async (): Promise<void> => {
+    await a.crash();
+    assert.equal(await a.monitor(), OCF.notRunning);
+    for (const action of ['demote', 'stop', 'start']) await a.perform(action);
+    assert.equal(findPostmaster(a.instance), undefined);
+  };
+
+  await context.test('it is promoted again if its successor is refused', async () => {
+    insert(a, 1);
+    await recover();
+    // As after a restore of its disk, b lacks commits that it has held.
+    const mark = readMark(b.instance);
+    const storeMark = (lsn: number) =>
+      b.decide(instance => writeSideFile(instance, 'mark', JSON.stringify({ ...mark, lsn })));
+    await storeMark(mark.lsn + 2 ** 30);
+    await assert.rejects(b.run('promote'), /b lacks commits/);
+    await b.perform('stop');
+    await storeMark(mark.lsn);
+    await b.perform('start');
+
+    await site.promote(a);
+    await site.settle();
+    insert(a, 2);
+    await awaitRows(b, '1 2');
+  });
+
+  await context.test('it follows its promoted successor', async () => {
+    await recover();
+    await b.perform('promote');
+    insert(b, 3);
+    await site.settle();
+    await awaitRows(a, '1 2 3');
   });
 });

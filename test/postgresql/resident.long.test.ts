@@ -103,6 +103,12 @@ test('one process answers each monitor, with the variables of that monitor', ON_
   assert.deepEqual(host.processes, processes);
 });
 
+test('the script prints the output of a monitor on its stdout', ON_LINUX, async context => {
+  const host = await new Installation(context).start();
+  const script = host.spawnMonitor({ OCF_RESKEY_output: 'at rest with the processes 1 2' });
+  assert.equal(await text(script.stdout), 'at rest with the processes 1 2\n');
+});
+
 test('a failed monitor has its status and its reason, and ends the resident', ON_LINUX, async context => {
   const host = await new Installation(context).start();
   const reason = 'ocf-exit-reason:a \\n  100% wrong\nexit 1 0\n';
@@ -143,6 +149,8 @@ test(
 
     host.write('PostgreSQL-db/postgresql.conf', '');
     assert.equal(await run('notify'), NOTIFIED);
+    host.write('PostgreSQL-db/server-ended', '');
+    assert.equal(await run('notify'), 0);
     assert.equal(await run('promote'), OWN_PROCESS);
     assert.equal(await host.monitor(), 0);
     assert.deepEqual(host.processes, processes);

@@ -106,7 +106,7 @@ export class Host {
     return this.attributes.get('master-db');
   }
 
-  run(action: string, meta: Record<string, string> = {}) {
+  run(action: string, meta: Record<string, string> = {}, onSettled?: (pids?: readonly number[]) => void) {
     const allMeta = { on_node: this.name, notify: 'true', promoted_max: '1', timeout: '240000', ...meta };
     const environment = Object.fromEntries([
       ...Object.entries({ ...this.parameters, strict: String(this.site.isStrict) }).map(([name, value]) => [
@@ -119,6 +119,7 @@ export class Host {
       action,
       { ...environment, OCF_RESOURCE_INSTANCE: 'db', HA_RSCTMP: join(this.folder, 'run') },
       async request => this.site.answer(this, request),
+      onSettled,
     );
   }
 

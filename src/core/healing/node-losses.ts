@@ -7,6 +7,8 @@
 import { memoize } from '../base/memoize.ts';
 import { assumeRepeatedStops, readHealingNotes } from '../cib/healing-notes.ts';
 import { findAcceptance } from '../health/acceptance.ts';
+import { findSite, findSiteAttribute } from '../health/database-sites.ts';
+import { listDatabases } from '../health/postgresql.ts';
 import type { Finding } from '../health/problems.ts';
 import { listReportingClones } from '../health/warming-up.ts';
 import {
@@ -69,12 +71,43 @@ function judgeLoss(status: ClusterStatus, nodes: readonly string[]): NodeLoss {
   return isTemporary ? { ...loss, isTemporary } : loss;
 }
 
-/** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
-export function rehearseLosses(input: ScheduleInput, lost: 'node' | 'pair'): readonly RehearsedLoss[] {
+interface LostGroup {
+  readonly nodes: readonly string[];
+  /** The attribute and its value, such as `room=a`, if the nodes are those of one site. */
+  readonly site?: string;
+}
+
+/** The online nodes of each site, by the node attributes that the databases name. */
+function groupBySite(status: ClusterStatus): readonly LostGroup[] {
+  const attributes = listDatabases(status).flatMap(
+    ({ primitive }) => findSiteAttribute(status, primitive) ?? [],
+  );
+  return [...new Set(attributes)].flatMap(attribute => {
+    const sites = Map.groupBy(listLosableNodes(status), node => findSite(status, attribute, node));
+    return [...sites].flatMap(([site, nodes]) =>
+      site === undefined ? [] : { nodes, site: `${attribute}=${site}` },
+    );
+  });
+}
+
+export type SweepScope = 'node' | 'pair' | 'node-and-site';
+
+function listLostGroups(status: ClusterStatus, scope: SweepScope): readonly LostGroup[] {
+  const groups = groupNodes(listLosableNodes(status), scope === 'pair' ? 'pair' : 'node').map(nodes => ({
+    nodes,
+  }));
+  return scope === 'node-and-site' ? [...groups, ...groupBySite(status)] : groups;
+}
+
+/** Simulates the failure of each online cluster node and remote node, or of each pair or site of them at the same time. */
+export function rehearseLosses(
+  input: ScheduleInput,
+  scope: SweepScope,
+): readonly (RehearsedLoss & Pick<LostGroup, 'site'>)[] {
   const { cib, unscored } = assumeFirstScores(readClusterStatus(input));
   const status = readClusterStatus({ ...input, cib });
-  return groupNodes(listLosableNodes(status), lost).map(group => {
-    const rehearsed = rehearseLoss(status, group);
+  return listLostGroups(status, scope).map(({ nodes, ...group }) => {
+    const rehearsed = { ...rehearseLoss(status, nodes), ...group };
     return unscored.length === 0 ? rehearsed : { ...rehearsed, loss: { ...rehearsed.loss, unscored } };
   });
 }

@@ -16,10 +16,11 @@ import {
   WAL_STALLED,
 } from '../postgresql/attributes.ts';
 import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
-import { findRecord, listRecordedNodes, readRecord } from '../postgresql/record.ts';
+import { type DatabaseRecord, findRecord, listRecordedNodes, readRecord } from '../postgresql/record.ts';
 import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { findSite, findSiteAttribute, listNodesAtOtherSites } from './database-sites.ts';
 import type { Finding } from './problems.ts';
 import { isRedisCopy } from './redis.ts';
 
@@ -106,6 +107,9 @@ export const isHindered = (instance: ResourceStatus, { attributes }: NodeStatus)
 
 /** The cause of the problem of a primary that runs, but confirms no write. */
 export const WAITING_COMMITS = 'waiting-commits';
+
+/** The cause of the problem of a database whose confirmed commits are at one site. */
+export const ONE_SITE = 'one-site';
 
 const PASSING = { noWarning: 'passing', noAlert: 'passing' } as const;
 
@@ -291,10 +295,38 @@ function judgeRestore({ cib }: ClusterStatus, id: string): Judgement | undefined
   };
 }
 
+/** A primary without any synchronous standby has that problem instead. */
+function judgeSites(
+  status: ClusterStatus,
+  { id, primitive, instances }: ReturnType<typeof listDatabases>[number],
+  record: DatabaseRecord | undefined,
+): Judgement | undefined {
+  const attribute = findSiteAttribute(status, primitive);
+  if (attribute === undefined || record?.standby === undefined) return undefined;
+
+  const { primary, standby } = record;
+  const isPromoted = instances.some(({ role }) => role === 'Promoted');
+  if (!isPromoted || listNodesAtOtherSites(status, { attribute, node: primary }).includes(standby))
+    return undefined;
+
+  const unplaced = [primary, standby].find(node => findSite(status, attribute, node) === undefined);
+  const details =
+    unplaced === undefined
+      ? `After the loss of ${primary} and ${standby}, no node would be promoted. A standby elsewhere is chosen if it may be promoted, and after a return only when it has streamed for five minutes.`
+      : `The site of ${unplaced} is unknown: "crm node attribute ${unplaced} set ${attribute} SITE" names it.`;
+  return {
+    severity: 'attention',
+    cause: ONE_SITE,
+    text: `${id} has no synchronous standby at another site`,
+    details,
+  };
+}
+
 export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] =>
-  listDatabases(status).flatMap(({ id, server, instances }) => {
+  listDatabases(status).flatMap(database => {
+    const { id, server, instances } = database;
     const { archive, archiver, slots } = nameAttributes(server);
-    const standby = findRecord(status, server)?.standby;
+    const record = findRecord(status, server);
     const copies = listCopies(instances);
     const ofCopies = copies.flatMap(({ node, state, kept, refusal, limit }) =>
       [
@@ -314,11 +346,15 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
           .flatMap(value => {
             const held = parseHeldSlots(value);
             const judgement =
-              held.length > 0 ? noteSlots(id, name, held, standby) : judgeWal(id, name, value);
+              held.length > 0 ? noteSlots(id, name, held, record?.standby) : judgeWal(id, name, value);
             return judgement === undefined ? [] : { ...judgement, nodes: [name] };
           });
       });
-    const ofDatabase = [judgeRestore(status, id), judgeUntriedSettings(id, copies)];
+    const ofDatabase = [
+      judgeRestore(status, id),
+      judgeUntriedSettings(id, copies),
+      judgeSites(status, database, record),
+    ];
     return [...ofDatabase, ...ofCopies, ...deferHoles(ofWal)].flatMap(judgement =>
       judgement === undefined
         ? []

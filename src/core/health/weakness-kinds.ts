@@ -111,14 +111,14 @@ export const WEAKNESS_KINDS = {
     isLiveOnly: true,
     severities: ['attention', 'failed', 'note'],
     meaning:
-      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, has untried ones, or cannot write or archive its WAL. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, has untried ones, cannot write or archive its WAL, or lacks a synchronous standby at another site. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
     page: 'operating/replicated-database.md#read-its-state',
     warns: 'yes',
     alerts: {
       afterSeconds: 30,
       // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
       byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': HOLE_RULE, 'archive-loss': HOLE_RULE },
-      only: 'waiting commits, a conflict, an agent that cannot do its work, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
+      only: 'waiting commits, a conflict, an agent that cannot do its work, commits at only one site, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
       listUnknown: listUnmonitoredSubjects,
     },
   },

@@ -6,6 +6,9 @@ import { joinState, nameCopyAttributes, parseState } from '../cib/copy-attribute
 
 export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
 
+/** The parameter that names the node attribute with the site of each node. */
+export const SITE_PARAMETER = 'site_attribute';
+
 export const nameAttributes = (resource: string) => ({
   ...nameCopyAttributes(resource),
   /** The newest folder that a repair has kept. */

@@ -74,11 +74,31 @@ function listNewVariables(before: XmlElement, after: XmlElement): readonly Misre
     .map(({ id, name }) => ({ object: id, mistake: `would start the unit without ${name}` }));
 }
 
+const SITE_PARAMETER = 'site_attribute';
+
+const hasSiteParameter = (resource: XmlElement): boolean =>
+  attribute(resource, 'type') === 'PostgreSQL' &&
+  childrenNamed(resource, 'instance_attributes').some(({ children }) =>
+    children.some(pair => attribute(pair, 'name') === SITE_PARAMETER),
+  );
+
+/** Returns the ids of the databases that prefer a standby at another site. */
+const listSitedDatabases = (cib: XmlElement): readonly string[] =>
+  [...walk(sectionOf(cib, 'resources') ?? cib)].filter(hasSiteParameter).map(part => idOf(part) ?? '');
+
+function listNewSiteParameters(before: XmlElement, after: XmlElement): readonly MisreadChange[] {
+  const formerIds = listSitedDatabases(before);
+  return listSitedDatabases(after)
+    .filter(id => !formerIds.includes(id))
+    .map(id => ({ object: id, mistake: `ignores the parameter ${SITE_PARAMETER}` }));
+}
+
 /** Only an addition counts: a removal takes the cause of the mistake away. */
 export const listMisreadChanges = (before: XmlElement, after: XmlElement): readonly MisreadChange[] => [
   ...listNewAgents(before, after),
   ...listNewYearDates(before, after),
   ...listNewVariables(before, after),
+  ...listNewSiteParameters(before, after),
 ];
 
 /** A node of Pacemaker has no incarnation. */

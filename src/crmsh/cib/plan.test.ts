@@ -92,6 +92,23 @@ test('the loss of each node or pair of nodes is simulated', async context => {
   assert.match(takeOutput(), /^without n1 and n2: .*web.* down\n$/);
 });
 
+test('a sweep also loses each site that a database names', async context => {
+  const { crm, takeOutput, takeErrors } = await createCluster(context);
+  for (const words of [
+    'node attribute n1 set room east',
+    'configure primitive db ocf:pacemaker:PostgreSQL params pgdata=/data site_attribute=room',
+    'configure clone shop db meta promotable=true notify=true',
+  ])
+    assert.ok(await crm(...words.split(' ')), takeErrors());
+  takeOutput();
+  assert.ok(await crm('sweep'));
+  assert.deepEqual(takeOutput().match(/^without [^:]*/gm), [
+    'without n1',
+    'without n2',
+    'without the site room=east (n1)',
+  ]);
+});
+
 test('a plan lists the effects that are due without its change separately', async context => {
   const { crm, takeOutput, takeErrors } = await createCluster(context);
   assert.ok(await crm('configure', 'location', 'away', 'web', '-inf:', 'n1'), takeErrors());

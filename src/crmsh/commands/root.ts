@@ -119,13 +119,15 @@ A line "script RECIPE PARAMETER=VALUE …" stands for the statements of that rec
     sweep: {
       usage: '[pairs]',
       summary:
-        'simulate the loss of each node or pair of nodes, and show which resources are down afterwards',
+        'simulate the loss of each node and each site of a database, or of each pair of nodes, and show which resources are down afterwards',
       hasPlan: true,
       disturbsProcedures: false,
       run: async (session, { words }) => {
         const { sweepNodes } = await import('./sweep.ts');
         const cib = await session.queryCib();
-        return cib !== undefined && sweepNodes(session, cib, words.includes('pairs') ? 'pair' : 'node');
+        return (
+          cib !== undefined && sweepNodes(session, cib, words.includes('pairs') ? 'pair' : 'node-and-site')
+        );
       },
     },
     verify: {

@@ -1,7 +1,7 @@
-/** `sweep`: the inactive resources after the loss of each node, or of each pair of nodes. */
+/** `sweep`: the inactive resources after the loss of each node and site, or of each pair of nodes. */
 
 import { formatList } from '../../core/base/text.ts';
-import { rehearseLosses } from '../../core/healing/node-losses.ts';
+import { rehearseLosses, type SweepScope } from '../../core/healing/node-losses.ts';
 import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import { nameCasualty } from '../../core/rehearsal/casualties.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
@@ -11,16 +11,18 @@ import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 
 /** A configuration without a status is that of a pipeline, which reads the exit status. */
-export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pair'): boolean {
+export function sweepNodes(session: Session, cib: XmlElement, scope: SweepScope): boolean {
   const input = { cib, ...hostTime() };
-  const losses = rehearseLosses(hasNodeStates(cib) ? input : assumeStarted(input), lost);
+  const losses = rehearseLosses(hasNodeStates(cib) ? input : assumeStarted(input), scope);
   const fatal: string[] = [];
-  for (const { loss, casualties, pinned } of losses) {
+  for (const { loss, casualties, pinned, site } of losses) {
     const { nodes, obstacles = [], retried = [], accepted = [], unscored = [] } = loss;
     const down = casualties.filter(({ parts }) => hasNodeStates(cib) || parts.length > 0);
-    const title = nodes.join(' and ');
+    const title = site === undefined ? nodes.join(' and ') : `the site ${site} (${nodes.join(', ')})`;
     // A node that cannot be fenced can have the services on another day.
-    if (down.length > pinned.length + accepted.length || obstacles.length > 0) fatal.push(title);
+    const isFatal = down.length > pinned.length + accepted.length || obstacles.length > 0;
+    // Half of the nodes keep the quorum only with a quorum device, which a configuration does not show.
+    if (isFatal && site === undefined) fatal.push(title);
     session.writeLine(
       `without ${title}: ${down.length === 0 ? 'all run' : `${down.map(nameCasualty).join(', ')} down`}`,
     );

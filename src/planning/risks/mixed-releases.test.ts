@@ -89,3 +89,14 @@ test('a year alone as a date is refused beside the release before, and a whole d
   assert.match(listRefusals(mixed, withDate('2030')).join(), /the release on a cannot read a year alone/);
   assert.deepEqual(listRefusals(mixed, withDate('2030-01-01')), []);
 });
+
+test('the parameter site_attribute is refused beside the release before', () => {
+  const database = 'primitive db ocf:pacemaker:PostgreSQL params pgdata=/data';
+  const mixed = load(withNodeState(PREVIOUS), database);
+  const sited = load(mixed, `${database} site_attribute=room`);
+  assert.match(
+    listRefusals(mixed, sited).join(),
+    /^db: the release on a ignores the parameter site_attribute/,
+  );
+  assert.deepEqual(listRefusals(sited, mixed), []);
+});

@@ -1,6 +1,6 @@
 /** What the planned actions do to the primary of a replicated PostgreSQL. The finders of its logical slots and unlogged tables read this. */
 
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listDatabases, ONE_SITE } from '../../core/health/postgresql.ts';
 import { findProblems, type Problem } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
@@ -149,7 +149,7 @@ const isNoFault = ({ kind, severity, cause }: Problem): boolean =>
   severity === 'note' ||
   kind === 'node-unchecked' ||
   kind === 'unfinished-procedure' ||
-  (kind === 'database-copy' && cause === 'replication');
+  (kind === 'database-copy' && (cause === 'replication' || cause === ONE_SITE));
 
 /** The failure of another service on the primary's host does not count. */
 function hasProblem(status: ClusterStatus, { id, server }: Database, primary: string): boolean {
