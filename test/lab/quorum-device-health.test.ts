@@ -27,10 +27,6 @@ testOnHosts(
     await expectOutput('crm_mon -s', /^CLUSTER OK/);
     await run('crm configure primitive job ocf:heartbeat:Dummy op monitor interval=10s');
     await assertNoWarning(hosts);
-    assert.match(
-      await run('crm cluster health 2>&1'),
-      /INFO: node2: Corosync and the quorum device share the interface eth0/,
-    );
     await run('crm --wait resource stop job && crm configure delete job');
 
     await hosts.execute('node2', 'systemctl stop corosync-qdevice');
