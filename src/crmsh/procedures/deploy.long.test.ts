@@ -146,6 +146,24 @@ for (const kind of ['stateless', 'single', 'data'] as const)
     assert.deepEqual(site.unsafeActions, []);
   });
 
+test('a service that a lost host has sent to an unproven release returns with that host', async () => {
+  const site = new DeploySite('single', 3);
+  site.onLine = line => /^c \(2 of 3\)/.test(line) && site.cluster.node('b').reset(60_000);
+  assert.equal((await deploy(site, '2')).status, 2);
+  site.onLine = () => undefined;
+  site.cluster.run(120_000);
+  assert.deepEqual(site.served, ['1 on b', '2 on a', '1 on b']);
+
+  await assertDeploys(site, '3');
+});
+
+test('a host with a release that has failed is no spare', async () => {
+  const site = new DeploySite('single', 3);
+  site.host('c').exitStatus = 7;
+  assert.equal((await deploy(site, '2')).status, 2);
+  assert.match((await site.crm('service list')).output, /^shop .* spare: a$/m);
+});
+
 for (const [situation, statement] of [
   ['no constraint', 'property cluster-name=shop'],
   ['the constraint of a move', 'location cli-prefer-shop shop inf: b'],

@@ -32,5 +32,5 @@ trap 'exit 143' HUP INT TERM
 systemctl daemon-reload || exit
 sh -c "$command" && exit
 status=$?
-echo "(systemd has refused any start of$guarded during the command: the service is not on this host, and only the cluster starts it)"
+echo "(a command cannot start or restart$guarded on this host: the service is not active here, and only the cluster starts it)"
 exit $status

@@ -21,7 +21,7 @@ test('the start of an inactive unit is refused only during the command, whose fa
   const { status, stdout } = run('cat shop.service.d/*; exit 4');
   assert.match(
     stdout,
-    /RefuseManualStart=yes\n.*refused any start of shop.service .* only the cluster starts it/,
+    /RefuseManualStart=yes\n.*cannot start or restart shop.service .* only the cluster starts it/,
   );
   assert.equal(status, 4);
   assert.equal(existsSync(path), false);

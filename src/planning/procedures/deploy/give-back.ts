@@ -64,7 +64,7 @@ function recordStop(turn: Turn): Next {
   // A repetition must not run a finished command again.
   const hasRunCommand = progress.step === 'command' && findCommandResult(turn)?.kind === 'ok';
   const step = hasRunCommand ? 'installed' : progress.step;
-  if (subject.kind === 'single') return save(turn, { ...ending, step });
+  if (subject.kind === 'single') return save(turn, { ...ending, step }, { cib: preferOldRelease(turn) });
 
   // `withdrawCopy` stops a further copy, so a continuation must start it again.
   if (subject.kind === 'copies') return save(turn, { ...ending, step: step === 'watch' ? 'choose' : step });
@@ -73,6 +73,16 @@ function recordStop(turn: Turn): Next {
   const isUntried = step === 'command' || step === 'installed';
   const cib = avoidHosts(input, subject, isUntried ? [node] : []);
   return save(turn, { ...ending, step: step === 'move' ? 'choose' : step }, { cib });
+}
+
+/** A failover has brought a service without data to a release that has passed no watch. It returns when a host with the old one is back. */
+function preferOldRelease({ input, subject, progress }: Turn): XmlElement {
+  if (subject.hasData || progress.isProven || progress.step === 'watch') return input.cib;
+
+  const unchanged = progress.nodes.find(node => !progress.touched.includes(node));
+  if (unchanged === undefined || !progress.touched.includes(foreseeNode(input, subject) ?? ''))
+    return input.cib;
+  return place(input.cib, subject.id, { ...readPlacement(input.cib, subject.id), preferred: unchanged });
 }
 
 /** Takes the clients back to the old release, unless the new one may have migrated their data. */
