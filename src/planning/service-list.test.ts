@@ -58,3 +58,9 @@ test('a stateless service is where its address is, and a copy that fails its che
     'shop   does not serve on n2   192.0.2.9   spare: n1, n3',
   ]);
 });
+
+for (const setting of ['is-managed=false', 'maintenance=true'])
+  test(`a service with ${setting} is marked, and has no spare`, () => {
+    const cib = start(`primitive shop Dummy meta ${setting}`);
+    assert.match(listLines(cib).join(), /^shop .* \(unmanaged\)$/);
+  });

@@ -11,6 +11,8 @@ import { getDisplayId } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { describeJob, type JobSummary } from './jobs.ts';
 import type { Places } from './places.ts';
+import { listDoubted, readDeployment } from './procedures/deploy/progress.ts';
+import { readIfIntact } from './procedures/progress-set.ts';
 import { describeService, type ServiceFacts } from './service-facts.ts';
 import type { Readiness } from './service-readiness.ts';
 
@@ -22,6 +24,8 @@ export interface ServiceSummary {
   /** The nodes at which clients reach it. */
   readonly nodes: readonly string[];
   readonly hasPrimary: boolean;
+  /** Otherwise the cluster does not recover it, and its state can be outdated. */
+  readonly isManaged: boolean;
   readonly addresses: readonly string[];
   /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL or Redis. */
   readonly spares: readonly { readonly node: string; readonly role: string }[];
@@ -70,17 +74,23 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
   // A copy that has not served since its start can have a bad release.
   const isUnproven = (node: string): boolean =>
     failsOn(node) || results.some(result => result.node === node && result.state === 'starting');
-  const spares = listNodes(...SPARE_VERDICTS).filter(node => !nodes.includes(node) && !isUnproven(node));
+  const deployment = readIfIntact(() => readDeployment(status.cib, id));
+  const excluded = [...nodes, ...(deployment ? listDoubted(deployment) : [])];
+  const spares = listNodes(...SPARE_VERDICTS).filter(node => !excluded.includes(node) && !isUnproven(node));
+
+  const main = status.resourceById.get(id);
+  const isManaged = main !== undefined && listLeaves(main).every(({ flags }) => flags.managed);
   return {
     id,
     state,
     serves: isKnown ? !fails : null,
     nodes: fails ? nodes : nodes.filter(node => !failsOn(node)),
     hasPrimary: listNodes('primary').length > 0,
+    isManaged,
     addresses: addresses.map(({ address }) => address),
     spares: [
       ...listNodes('replica').map(node => ({ node, role: nameReplica(status, id, node) })),
-      ...(state === 'off' ? [] : spares).map(node => ({ node, role: 'spare' })),
+      ...(state === 'off' || !isManaged ? [] : spares).map(node => ({ node, role: 'spare' })),
     ],
     jobs: facts.jobs,
     parts: [id, ...parts.addresses, ...parts.companions, ...parts.constraints],
@@ -112,12 +122,13 @@ function nameState({ id, state, serves, hasPrimary, jobs }: ServiceSummary): str
 }
 
 function formatCells(service: ServiceSummary, timeZone: TimeZone): readonly string[] {
-  const { id, state, nodes, addresses, spares } = service;
+  const { id, state, nodes, isManaged, addresses, spares } = service;
   const hasPlace = nodes.length > 0 && (state === 'running' || state === 'unstable');
   const byRole = [...Map.groupBy(spares, ({ role }) => role)];
+  const summary = hasPlace ? `${nameState(service)} on ${nodes.join(', ')}` : nameState(service);
   return [
     id,
-    hasPlace ? `${nameState(service)} on ${nodes.join(', ')}` : nameState(service),
+    isManaged ? summary : `${summary} (unmanaged)`,
     addresses.join(', '),
     byRole.map(([role, same]) => `${role}: ${same.map(({ node }) => node).join(', ')}`).join('; '),
     service.jobs.map(job => describeJob(job, timeZone)).join('; '),

@@ -30,6 +30,7 @@ const SERVICE = z.strictObject({
   serves: z.boolean().nullable().describe('By its URL check; null without one, and before its first result'),
   nodes: NAMES.describe('The nodes at which clients reach it'),
   hasPrimary: z.boolean(),
+  isManaged: z.boolean().describe('Otherwise the cluster does not recover it, and its state can be outdated'),
   addresses: NAMES,
   spares: z
     .array(z.strictObject({ node: z.string(), role: z.string() }))
