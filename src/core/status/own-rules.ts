@@ -39,6 +39,8 @@ type OwnRule =
   | 'failures-expire-by-dc'
   /** Healthy resources leave their nodes only after the probes. A resource that is probed after a cleanup may be running, and then nothing has to move. */
   | 'waits-for-probes'
+  /** A resource without a node takes no capacity from a running one, unless it has a higher priority. */
+  | 'running-keeps-capacity'
   /** An action also waits for a notification that has entered the graph after it. Otherwise a mandatory ordering depends on the order in the CIB. */
   | 'waits-for-late-notifications';
 

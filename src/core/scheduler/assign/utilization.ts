@@ -2,7 +2,14 @@ import { MINUS_INFINITY } from '../../model/score.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { addNeeds, compareCapacities, hasCapacity } from './capacity.ts';
+import { listHolders } from './held-capacity.ts';
 import { addNodeScore, hasEligibleNode, isEligible } from './node-scores.ts';
+
+/** The sum of the utilization of some resources. */
+interface Demand {
+  readonly needs: ReadonlyMap<string, number>;
+  readonly members: ReadonlySet<Resource>;
+}
 
 /**
  * Bans a resource from nodes without capacity for it and its mandatorily colocated resources. If no node has enough for
@@ -13,9 +20,13 @@ export function banInsufficientCapacity(resource: Resource): Node | undefined {
   if (!hasEligibleNode(resource.allowedNodes)) return undefined;
 
   // Suppose a small address takes a small node. The large database that must run with it could then run nowhere.
-  const needs = sumColocatedNeeds(resource);
-  if (resource.allowedNodes.some(candidate => isEligible(candidate) && hasCapacity(candidate.node, needs))) {
-    banNodesWithout(resource, needs);
+  const demand = sumColocatedNeeds(resource);
+  if (
+    resource.allowedNodes.some(
+      candidate => isEligible(candidate) && hasRoom(resource, candidate.node, demand),
+    )
+  ) {
+    banNodesWithout(resource, demand);
     return undefined;
   }
 
@@ -23,7 +34,7 @@ export function banInsufficientCapacity(resource: Resource): Node | undefined {
   const largest = findLargestNode(resource);
   const ownNeeds = new Map<string, number>();
   addNeeds(ownNeeds, resource, 1);
-  banNodesWithout(resource, ownNeeds);
+  banNodesWithout(resource, { needs: ownNeeds, members: new Set([resource]) });
   return largest;
 }
 
@@ -38,18 +49,32 @@ function findLargestNode(resource: Resource): Node | undefined {
 }
 
 /** Utilization of a resource and all its mandatorily colocated resources that are not assigned yet. */
-function sumColocatedNeeds(resource: Resource): ReadonlyMap<string, number> {
+function sumColocatedNeeds(resource: Resource): Demand {
   const colocated = new Set([resource]);
   // The loop also visits the resources that it adds.
   for (const resource of colocated) resource.methods.addColocated(resource, colocated);
   const needs = new Map<string, number>();
   for (const resource of colocated) resource.methods.addUtilization(resource, colocated, needs);
-  return needs;
+  return { needs, members: colocated };
 }
 
-function banNodesWithout(resource: Resource, needs: ReadonlyMap<string, number>): void {
+function hasRoom(resource: Resource, node: Node, { needs, members }: Demand): boolean {
+  const holders =
+    needs.size === 0 ? [] : listHolders(resource, node).filter(holder => !isAmong(holder, members));
+  if (holders.length === 0) return hasCapacity(node, needs);
+
+  const total = new Map(needs);
+  for (const holder of holders) addNeeds(total, holder, 1);
+  // A holder's need of another kind is no obstacle for this resource.
+  return hasCapacity(node, new Map([...total].filter(([name]) => needs.has(name))));
+}
+
+const isAmong = (resource: Resource | undefined, members: ReadonlySet<Resource>): boolean =>
+  resource !== undefined && (members.has(resource) || isAmong(resource.parent, members));
+
+function banNodesWithout(resource: Resource, demand: Demand): void {
   resource.allowedNodes.each(candidate => {
-    if (isEligible(candidate) && !hasCapacity(candidate.node, needs)) {
+    if (isEligible(candidate) && !hasRoom(resource, candidate.node, demand)) {
       addNodeScore(resource, candidate.node, MINUS_INFINITY, 'no-capacity');
     }
   });
