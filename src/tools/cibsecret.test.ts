@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ScriptedCluster } from '../../test/support/clusters/scripted-cluster.ts';
@@ -32,6 +32,7 @@ function setUp(context, nodeOfDb, nodeCount = 2) {
   };
   return {
     cluster,
+    folder,
     cibsecret,
     readParameter: () => /passwd="?([^\s"]+)/.exec(formatText(readCib(cluster.node('a'))))?.[1],
     readSecret: () =>
@@ -73,4 +74,26 @@ test('a change without quorum has the warning of the other tools', async context
   cluster.run(30_000);
 
   assert.match(await cibsecret('stash db passwd'), /^ok: .*warning: This change is provisional/s);
+});
+
+test('a node that has missed a value cannot replace it by a sync', async context => {
+  const { cibsecret, folder } = setUp(context, 'a');
+  assert.match(
+    await cibsecret('stash db passwd'),
+    /node b has not been updated .* "cibsecret sync" on a when/,
+  );
+  const list = join(folder, 'secrets/db/passwd.missed');
+  assert.equal(readFileSync(list, 'utf8'), 'b\n');
+
+  // From here on, b answers, and has the files of this folder.
+  writeFileSync(join(folder, 'ssh'), '#!/bin/sh\nfor script; do :; done\nexec sh -c "$script"\n');
+  writeFileSync(list, 'a\n');
+  assert.match(
+    await cibsecret('sync'),
+    /^error: ERROR: a has missed the new value of .*db\/passwd, .* run it on b/,
+  );
+
+  writeFileSync(list, 'b\n');
+  assert.match(await cibsecret('sync'), /^ok: /);
+  assert.equal(existsSync(list), false);
 });

@@ -24,6 +24,7 @@ import {
   type SecretHost,
 } from './shared/copy-secrets.ts';
 import { formatHelp } from './shared/help.ts';
+import { findMissedSecret, listMissLists, nameMissList, recordMisses } from './shared/missed-secrets.ts';
 import { withCluster } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
@@ -71,6 +72,7 @@ interface Secret {
   readonly otherStores: readonly SecretStore[];
   /** The other nodes, if they run on other hosts. */
   readonly hosts: readonly SecretHost[];
+  readonly localNode: string;
   readonly status: ClusterStatus;
   readonly usesCib: boolean;
   readonly readsWholeInput: boolean;
@@ -134,7 +136,7 @@ async function createSecret(
   const hosts =
     otherStores.length > 0 ? [] : listSecretHosts(status).filter(({ name }) => name !== localNode);
   const options = { usesCib: !values['no-cib'], readsWholeInput: Boolean(values['whole-input']) };
-  return { store, otherStores, hosts, status, ...options, report, invocation };
+  return { store, otherStores, hosts, localNode, status, ...options, report, invocation };
 }
 
 async function queryCluster(invocation: Invocation) {
@@ -306,10 +308,19 @@ async function deleteSecret(secret: Secret): Promise<void> {
   await deleteValue(secret);
 }
 
-async function copyAllSecrets({ store, otherStores, hosts, report }: Secret): Promise<void> {
+async function copyAllSecrets({ store, otherStores, hosts, localNode, report }: Secret): Promise<void> {
+  const missed = await findMissedSecret(hosts, store, localNode);
+  if (missed !== undefined)
+    throw new ToolError(
+      'error',
+      `${localNode} has missed the new value of ${missed.path}, which this command would replace; run it on ${missed.host}, or set that value again`,
+    );
+
   for (const other of otherStores) replaceStore(other, store);
   if (hosts.length > 0) report.line(`INFO: syncing ${store.folder} to ${formatHosts(hosts)} ...`);
-  reportFailures(report, await copyStore(hosts, store));
+  const failures = await copyStore(hosts, store);
+  await recordMisses(hosts, listMissLists(store), failures);
+  reportFailures({ report, localNode }, failures);
 }
 
 // The value on all nodes
@@ -330,15 +341,22 @@ async function copyValue(secret: Secret, action: 'syncing' | 'deleting'): Promis
   const path = store.pathOf(secret);
   report.line(`INFO: ${action} ${path} ${action === 'syncing' ? 'to' : 'from'} ${formatHosts(hosts)} ...`);
   const failures = await copyFiles(hosts, [path, `${path}.sign`]);
-  reportFailures(report, failures);
+  // A node that misses a deletion only keeps a file that no resource reads.
+  await recordMisses(hosts, [nameMissList(path)], action === 'syncing' ? failures : new Map());
+  reportFailures(secret, failures);
   return failures;
 }
 
 const formatHosts = (hosts: readonly SecretHost[]): string => hosts.map(({ name }) => name).join(' ');
 
-function reportFailures(report: Report, failures: CopyFailures): void {
+function reportFailures(
+  { report, localNode }: Pick<Secret, 'report' | 'localNode'>,
+  failures: CopyFailures,
+): void {
   for (const [host, reason] of failures)
-    report.line(`WARNING: node ${host} has not been updated (${reason}); run "cibsecret sync" later`);
+    report.line(
+      `WARNING: node ${host} has not been updated (${reason}); run "cibsecret sync" on ${localNode} when it is back`,
+    );
 }
 
 if (import.meta.main) void main(tool);

@@ -71,7 +71,7 @@ async function copyToHost(host: string, paths: readonly string[]): Promise<HostR
 }
 
 /** All files of a store. */
-const listFiles = ({ folder }: SecretStore): readonly string[] =>
+export const listFiles = ({ folder }: SecretStore): readonly string[] =>
   existsSync(folder)
     ? readdirSync(folder, { recursive: true, withFileTypes: true })
         .filter(entry => entry.isFile())

@@ -1,0 +1,52 @@
+/**
+ * A node that is absent misses the new value of a secret. `cibsecret sync` on that node would then replace the new value on all others. So
+ * each node that has the value keeps the names of the nodes that lack it, in the file `PARAMETER.missed` beside it.
+ */
+import { rmSync } from 'node:fs';
+import { replaceFileSync } from '../../system/replace-file.ts';
+import type { SecretStore } from '../../system/secrets/secret-store.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { runCommand } from '../../system/ssh/run-command.ts';
+import { type CopyFailures, copyFiles, listFiles, type SecretHost } from './copy-secrets.ts';
+
+const SUFFIX = '.missed';
+
+export const nameMissList = (secretPath: string): string => `${secretPath}${SUFFIX}`;
+
+/** Replaces the lists, here and on each host that has got the values. */
+export async function recordMisses(
+  hosts: readonly SecretHost[],
+  lists: readonly string[],
+  failures: CopyFailures,
+): Promise<void> {
+  for (const path of lists) {
+    if (failures.size === 0) rmSync(path, { force: true });
+    else replaceFileSync(path, `${[...failures.keys()].join('\n')}\n`);
+  }
+  await copyFiles(
+    hosts.filter(({ name }) => !failures.has(name)),
+    lists,
+  );
+}
+
+export const listMissLists = (store: SecretStore): readonly string[] =>
+  listFiles(store).filter(path => path.endsWith(SUFFIX));
+
+/** The first host that has a value which `node` has missed, with the path of that value. */
+export async function findMissedSecret(
+  hosts: readonly SecretHost[],
+  { folder }: SecretStore,
+  node: string,
+): Promise<{ readonly host: string; readonly path: string } | undefined> {
+  const script = `grep -rlxF --include='*${SUFFIX}' -e ${quoteForShell(node)} ${quoteForShell(folder)}`;
+  const answers = await Promise.all(
+    hosts.flatMap(({ name, addresses }) =>
+      addresses.map(async host => ({ name, result: await runCommand({ host, script }) })),
+    ),
+  );
+  const { name, result } = answers.find(answer => answer.result.status === 0) ?? {};
+  const [list] = result?.output.split('\n') ?? [];
+  return name === undefined || list === undefined
+    ? undefined
+    : { host: name, path: list.slice(0, -SUFFIX.length) };
+}
