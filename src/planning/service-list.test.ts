@@ -64,3 +64,14 @@ for (const setting of ['is-managed=false', 'maintenance=true'])
     const cib = start(`primitive shop Dummy meta ${setting}`);
     assert.match(listLines(cib).join(), /^shop .* \(unmanaged\)$/);
   });
+
+test('a copy that has not served yet is not among those that serve', () => {
+  const { text } = fillNamedTemplate('application', {
+    id: 'shop',
+    unit: 'shop',
+    copies: '3',
+    'check-url': SHOP['check-url'],
+  });
+  const cib = withChecks(start(text), { n1: 'serves', n2: 'starting', n3: 'serves' });
+  assert.deepEqual(listLines(cib), ['shop   serves on n1, n3']);
+});

@@ -84,7 +84,7 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
     id,
     state,
     serves: isKnown ? !fails : null,
-    nodes: fails ? nodes : nodes.filter(node => !failsOn(node)),
+    nodes: fails ? nodes : nodes.filter(node => (isKnown ? !isUnproven(node) : !failsOn(node))),
     hasPrimary: listNodes('primary').length > 0,
     isManaged,
     addresses: addresses.map(({ address }) => address),
