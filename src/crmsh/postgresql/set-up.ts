@@ -52,8 +52,11 @@ function findRequestProblem(database: Database, values: Values): string | undefi
     return findChangedValue(database, SETUP, { given: values, present, keys });
   }
 
-  if (values.ip === undefined || primary === undefined)
-    return 'postgresql needs values for: ip (IP address for the clients), primary (node that has the data)';
+  const missing = [
+    ...(values.ip === undefined ? ['ip (IP address for the clients)'] : []),
+    ...(primary === undefined ? ['primary (node that has the data)'] : []),
+  ];
+  if (missing.length > 0) return `postgresql needs values for: ${missing.join(', ')}`;
   return findFirstRunProblem(database, values);
 }
 
