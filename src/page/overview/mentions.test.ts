@@ -47,7 +47,7 @@ test('the advice to switch self-healing on has a button, and names the form for 
 
 /** These need a terminal, or a form with several choices. The panel of a job has its own button. */
 const WITHOUT_BUTTON =
-  /^"crm (?:resource (?:meta|reload)|service (?:set|run)|ra list|cluster stop|script run|cluster roll|configure default-timeouts|sbd configure) ?/;
+  /^"crm (?:resource (?:meta|reload)|service (?:set|run)|node attribute|ra list|cluster stop|script run|cluster roll|configure default-timeouts|sbd configure) ?/;
 
 test('each command that a finder or a reason quotes has a button, or is known to have none', () => {
   const core = join(import.meta.dirname, '../../core');

@@ -122,8 +122,9 @@ for (const [title, text] of [
     const commands = (denial.ok ? '' : denial.message).split('crm configure ').slice(1);
     const statements = commands.map(command => command.replace(' && ', ''));
 
-    assert.equal(statements.includes('delete zabbix'), text !== '');
-    configure(bench, statements.filter(statement => statement !== 'delete zabbix').join('\n'));
+    const deletion = "delete 'acl_target zabbix'";
+    assert.equal(statements.includes(deletion), text !== '');
+    configure(bench, statements.filter(statement => statement !== deletion).join('\n'));
 
     assert.ok(send(bench, 'zabbix', STOP).ok);
     assert.match(formatOutput(send(bench, 'zabbix', QUERY)), new RegExp(PASSWORD));
