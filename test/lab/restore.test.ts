@@ -36,7 +36,7 @@ after(() => rmSync(folder, { recursive: true }));
 let before: { configuration: string; files: string } | undefined;
 
 const describeCluster = async (hosts: Hosts, node: string) => ({
-  configuration: (await hosts.execute(node, 'crm configure show')).replace(/REPL_INFO=\w+/, ''),
+  configuration: (await hosts.execute(node, 'crm configure show')).replace(/REPL_INFO="[^"]*"/, ''),
   files: await hosts.execute(node, LIST_FILES),
 });
 
