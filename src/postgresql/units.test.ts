@@ -88,7 +88,7 @@ test('only the possible starters, and the units that pull them in, are read whol
     cron: '',
   });
   listStarters(db.context.instance);
-  assert.match(db.read('read-units'), /^db_2eservice\nshop_2eservice\n/);
+  assert.match(db.read('read-units'), /^db_2eservice\nshop_2eservice$/m);
   assert.doesNotMatch(db.read('read-units'), /^(?:ssh|cron)_/m);
 });
 
