@@ -115,7 +115,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/core/crm-language', 'own-application keepalived-guide git'],
   ['src/core/report src/tools src/client', 'two-nodes-manual secrets remote-tools'],
   [
-    'src/postgresql src/core/postgresql src/agents agents/ocf/pacemaker/PostgreSQL agents/lib/resident.sh agents/lib/resident-request.sh',
+    'src/postgresql src/core/postgresql src/core/replication src/agents agents/ocf/pacemaker/PostgreSQL agents/lib/resident.sh agents/lib/resident-request.sh',
     'postgresql-restart postgresql-resident postgresql-upgrade postgresql-wrong-clone',
   ],
   [

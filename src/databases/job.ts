@@ -1,5 +1,5 @@
 /** The requests of a set-up to one host. Each step can be repeated, also after it was killed. */
-import type { Starter } from '../postgresql/setup-messages.ts';
+import type { Starter } from '../agents/starter.ts';
 
 /**
  * - `inspect` changes nothing, and returns the facts.

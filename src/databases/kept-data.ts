@@ -1,7 +1,7 @@
 /** Replaced data are never deleted. They are moved to a numbered folder beside the data folder, where no copy from the primary reaches them. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { deleteDurably, isOtherDisk, moveDurably } from '../postgresql/files.ts';
+import { deleteDurably, isOtherDisk, moveDurably } from '../agents/files.ts';
 import type { ServerFacts } from './job.ts';
 import { runChecked } from './programs.ts';
 

@@ -2,8 +2,8 @@
 import { type ChildProcess, type SpawnSyncReturns, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, readlinkSync } from 'node:fs';
-import { type Account, findAccount, listIdentityOptions } from '../postgresql/account.ts';
-import { getLastLines } from '../postgresql/programs.ts';
+import { type Account, findAccount, listIdentityOptions } from '../agents/account.ts';
+import { getLastLines } from '../system/last-lines.ts';
 import { listProcessIds, readProcessFile, sendSignal } from '../system/process-table.ts';
 import { withTemporaryFolder } from '../system/temporary-folder.ts';
 import { waitUntil } from '../system/wait-until.ts';

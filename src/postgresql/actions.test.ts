@@ -17,7 +17,7 @@ import {
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { SCORES } from '../core/postgresql/attributes.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import { ACTIONS } from './actions.ts';
 import { hasUsableData, readMark } from './data-folder.ts';

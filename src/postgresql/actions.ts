@@ -2,11 +2,12 @@
 
 import { uptime } from 'node:os';
 import { attempt } from '../agents/action.ts';
+import { moveDurably } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { formatState, SCORES } from '../core/postgresql/attributes.ts';
-import { chooseCourse } from '../core/postgresql/decision.ts';
-import { listRecordedNodes } from '../core/postgresql/record.ts';
+import { chooseCourse } from '../core/replication/decision.ts';
+import { listRecordedNodes } from '../core/replication/record.ts';
+import { formatState, SCORES } from '../core/replication/states.ts';
 import { endArchiving, endRepair, isArchiving, isRepairing, withFailedRepair } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
@@ -20,7 +21,6 @@ import {
   hasUsableData,
   readControl,
 } from './data-folder.ts';
-import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
 import { deleteRole } from './hand-start.ts';
 import { rememberWalFolder } from './layout.ts';

@@ -1,5 +1,6 @@
 /** The entry of the agent: from its arguments and variables to an action. docs/internals/postgresql.md describes the whole. */
 import { readFileSync } from 'node:fs';
+import { awaitAs, joinGroups } from '../agents/account.ts';
 import {
   type Agent,
   findCloneProblem,
@@ -16,7 +17,6 @@ import { lookUp } from '../core/base/table.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { AGENT, SITE_PARAMETER } from '../core/postgresql/attributes.ts';
-import { awaitAs, joinGroups } from './account.ts';
 import { ACTIONS } from './actions.ts';
 import type { ArchivingJob } from './archiving.ts';
 import { Cluster } from './cluster.ts';

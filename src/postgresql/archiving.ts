@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { basename, dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive, type UnarchivedFile } from '../core/postgresql/archive.ts';
-import type { Position } from '../core/postgresql/position.ts';
+import type { Position } from '../core/replication/position.ts';
 import { findRestoreCommand, runArchiveCommand } from './archive-commands.ts';
 import { dropUnarchived, listUnarchived, locateUnarchived, readBacklog, recordHole } from './backlog.ts';
 import { isSegment, isWritten } from './data-folder.ts';

@@ -9,11 +9,11 @@ import {
   repair,
   SUCCESSOR,
 } from '../../test/support/hosts/fake-postgresql.ts';
+import { listFolder } from '../agents/files.ts';
 import { ACTIONS } from './actions.ts';
 import { performArchiving } from './archiving.ts';
 import { listUnarchived, reportBacklog, returnToServer, setAsideUnarchived, yieldRoom } from './backlog.ts';
 import { listReady } from './data-folder.ts';
-import { listFolder } from './files.ts';
 import { tendBacklog } from './wal-consumers.ts';
 
 /** Segments have 128 bytes, and the successor has left the timeline at the byte 200. */

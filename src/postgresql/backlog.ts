@@ -6,10 +6,11 @@
  */
 import { copyFileSync, existsSync, linkSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { flush, isOtherDisk, measureDisk, moveDurably, RESERVE_BYTES } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive, type UnarchivedFile } from '../core/postgresql/archive.ts';
-import type { Repair, Report } from '../core/postgresql/decision.ts';
-import type { Position } from '../core/postgresql/position.ts';
+import type { Repair, Report } from '../core/replication/decision.ts';
+import type { Position } from '../core/replication/position.ts';
 import {
   type Control,
   getStatusPath,
@@ -25,7 +26,6 @@ import {
   readTimelines,
   writeSideFile,
 } from './data-folder.ts';
-import { flush, isOtherDisk, measureDisk, moveDurably, RESERVE_BYTES } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log } from './log.ts';
 import { readConfigured, runProgram } from './programs.ts';

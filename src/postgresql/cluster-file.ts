@@ -7,16 +7,12 @@
 import { createHash } from 'node:crypto';
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
+import { deleteDurably, readText, writeDurably } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
-import {
-  type ClusterSettings,
-  findNameProblem,
-  findRefusal,
-  type SettingsReport,
-} from '../core/postgresql/cluster-settings.ts';
+import { type ClusterSettings, findNameProblem, findRefusal } from '../core/postgresql/cluster-settings.ts';
+import type { SettingsReport } from '../core/replication/settings-report.ts';
 import type { Context } from './context.ts';
 import { hasUsableData, readControl } from './data-folder.ts';
-import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log, logDecision } from './log.ts';
 import { readConfigured, runProgram } from './programs.ts';

@@ -2,8 +2,8 @@
 import { ClusterLink, type LinkOptions } from '../agents/cluster-link.ts';
 import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { type ClusterSettings, readClusterSettings } from '../core/postgresql/cluster-settings.ts';
-import type { Report, View } from '../core/postgresql/decision.ts';
-import { createRecordWrite, type DatabaseRecord, readRecord } from '../core/postgresql/record.ts';
+import type { Report, View } from '../core/replication/decision.ts';
+import { createRecordWrite, type DatabaseRecord, readRecord } from '../core/replication/record.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
 
 /** It is read before the local server, which therefore has all WAL that the marks of its peers expect of it. */

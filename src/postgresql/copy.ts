@@ -1,11 +1,11 @@
 /** Makes a new copy of the primary. The old data stay in place until it is complete, unless a person has said `keep=false`. */
 import { existsSync, lstatSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { deleteDurably, MEGABYTE, measureDisk, measureFolder, RESERVE_BYTES } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
 import { yieldRoom } from './backlog.ts';
 import { hasData, hasSideFile, readControl } from './data-folder.ts';
 import { exchangeData } from './exchange.ts';
-import { deleteDurably, MEGABYTE, measureDisk, measureFolder, RESERVE_BYTES } from './files.ts';
 import type { Instance } from './instance.ts';
 import { listKept } from './kept-folders.ts';
 import {

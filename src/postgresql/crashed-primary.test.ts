@@ -8,7 +8,7 @@ import {
   startPrimary,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { SCORES } from '../core/postgresql/attributes.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { ACTIONS } from './actions.ts';
 import { stopServer } from './server.ts';
 

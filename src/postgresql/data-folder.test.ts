@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createCopy, onFirstTimeline } from '../../test/support/hosts/fake-postgresql.ts';
-import { holds } from '../core/postgresql/position.ts';
+import { holds } from '../core/replication/position.ts';
 import { readMark } from './data-folder.ts';
 
 test('no copy holds a mark with impossible numbers', context => {

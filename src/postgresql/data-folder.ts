@@ -2,8 +2,8 @@
 import { closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
-import { type Mark, type Position, parseHistory, parseLsn } from '../core/postgresql/position.ts';
-import { deleteDurably, listFolder, MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
+import { deleteDurably, listFolder, MEGABYTE, measureDisk, readText, writeDurably } from '../agents/files.ts';
+import { type Mark, type Position, parseHistory, parseLsn } from '../core/replication/position.ts';
 import type { Instance } from './instance.ts';
 import { runProgram } from './programs.ts';
 

@@ -1,7 +1,7 @@
 /** Describes a standby that gets no WAL from its primary: the address that it calls, and the error. */
 import { uptime } from 'node:os';
-import { NO_PASSWORD, NOT_CONNECTED } from '../core/postgresql/attributes.ts';
-import type { PlacedReport } from '../core/postgresql/decision.ts';
+import type { PlacedReport } from '../core/replication/decision.ts';
+import { NO_PASSWORD, NOT_CONNECTED } from '../core/replication/states.ts';
 import { findRefusal } from './access.ts';
 import type { Context } from './context.ts';
 import { readPassword } from './data-folder.ts';

@@ -1,7 +1,7 @@
 /** The variables of the server. Its `archive_command` often needs some, such as the keys of an object store. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText, writeDurably } from './files.ts';
+import { readText, writeDurably } from '../agents/files.ts';
 import type { Instance } from './instance.ts';
 import { readSettingsFile, unlessUnreadable } from './settings-file.ts';
 

@@ -3,9 +3,9 @@ import fs, { chmodSync, existsSync, rmSync, statSync, symlinkSync } from 'node:f
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { createCopy, repair } from '../../test/support/hosts/fake-postgresql.ts';
+import { listFolder } from '../agents/files.ts';
 import { hasUsableData } from './data-folder.ts';
 import { continueExchange, exchangeData } from './exchange.ts';
-import { listFolder } from './files.ts';
 import { giveUpData, noticeNewData } from './manual-work.ts';
 
 for (const canRename of [true, false])

@@ -4,6 +4,7 @@
  */
 import { chmodSync, existsSync, lstatSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { deleteDurably, flush, isOtherDisk, moveDurably } from '../agents/files.ts';
 import { assert } from '../core/base/assert.ts';
 import {
   deleteSideFiles,
@@ -13,7 +14,6 @@ import {
   readSideFile,
   writeSideFile,
 } from './data-folder.ts';
-import { deleteDurably, flush, isOtherDisk, moveDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { nameKept } from './kept-folders.ts';
 import { getDataStage, getStage, type Layout, listOfData, listOfPart } from './layout.ts';

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { createCopy, type FakeDatabase, startStandby } from '../../test/support/hosts/fake-postgresql.ts';
+import { listFolder } from '../agents/files.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { ACTIONS } from './actions.ts';
 import { findRestoreCommand, runArchiveCommand } from './archive-commands.ts';
-import { listFolder } from './files.ts';
 import { borrowTimelines, requestFreeTimeline } from './free-timeline.ts';
 import { findPostmaster } from './server.ts';
 

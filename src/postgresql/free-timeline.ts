@@ -5,8 +5,9 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt } from '../agents/action.ts';
+import { deleteDurably, readText, writeDurably } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
-import type { HistoryFile, Report } from '../core/postgresql/decision.ts';
+import type { HistoryFile, Report } from '../core/replication/decision.ts';
 import { findRestoreCommand, runArchiveCommand } from './archive-commands.ts';
 import type { Context } from './context.ts';
 import {
@@ -21,7 +22,6 @@ import {
   readSideJson,
   writeSideFile,
 } from './data-folder.ts';
-import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log } from './log.ts';
 import { readConfigured } from './programs.ts';

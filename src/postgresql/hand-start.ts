@@ -6,7 +6,7 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { deleteDurably, prependDurably, readText, writeDurably } from './files.ts';
+import { deleteDurably, prependDurably, readText, writeDurably } from '../agents/files.ts';
 import type { Instance } from './instance.ts';
 import { formatSettings, readSettingsFile } from './settings-file.ts';
 

@@ -2,12 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { listFolder } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { createSettingsReader, type SettingsReader } from './configured-settings.ts';
 import { checkDataFolder } from './data-directory.ts';
 import { hasUsableData, readControl, readMark, readPassword } from './data-folder.ts';
-import { listFolder } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { findManualWork, isOnlyGivenUp } from './manual-work.ts';
 import { readConfigured, runProgram } from './programs.ts';

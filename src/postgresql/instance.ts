@@ -1,9 +1,9 @@
 /** The places of one copy of the database, from the parameters and the installation. */
 import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { type Account, findAccount } from '../agents/account.ts';
+import { listFolder, readText } from '../agents/files.ts';
 import { isProgram } from '../system/program-file.ts';
-import { type Account, findAccount } from './account.ts';
-import { listFolder, readText } from './files.ts';
 import { readSettingsFile, unlessUnreadable } from './settings-file.ts';
 
 export interface Parameters {

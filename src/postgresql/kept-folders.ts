@@ -4,9 +4,16 @@
  */
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Repair } from '../core/postgresql/decision.ts';
+import {
+  deleteDurably,
+  flush,
+  listFolder,
+  measureDisk,
+  measureFolder,
+  moveDurably,
+} from '../agents/files.ts';
+import type { Repair } from '../core/replication/decision.ts';
 import { isWritten, listSegments, readControl } from './data-folder.ts';
-import { deleteDurably, flush, listFolder, measureDisk, measureFolder, moveDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 
 type Kind = 'wal' | 'data' | 'replaced';

@@ -1,8 +1,8 @@
 /** The folders over which a copy is spread: the data, the WAL and the tablespaces (rule 12). */
 import { constants, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { listFolder } from '../agents/files.ts';
 import { hasData, listContents, readSideFile, STAGE, updateSideFile } from './data-folder.ts';
-import { listFolder } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 
 /** A folder whose contents are replaced apart from those of the data folder. */

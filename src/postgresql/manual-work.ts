@@ -1,8 +1,8 @@
 /** Recognizes data that a person has restored, promoted or copied, and stores the person's decision about them (rule 7). */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { BY_HAND } from '../core/postgresql/attributes.ts';
-import type { HistoryFile } from '../core/postgresql/decision.ts';
+import { deleteDurably, readText, writeDurably } from '../agents/files.ts';
+import type { HistoryFile } from '../core/replication/decision.ts';
 import {
   holds,
   isManualTimeline,
@@ -11,7 +11,8 @@ import {
   STAMP_PREFIX,
   type Timeline,
   withoutEnd,
-} from '../core/postgresql/position.ts';
+} from '../core/replication/position.ts';
+import { BY_HAND } from '../core/replication/states.ts';
 import {
   deleteSideFiles,
   getHistoryPath,
@@ -22,7 +23,6 @@ import {
   readSideFile,
   writeSideFile,
 } from './data-folder.ts';
-import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log } from './log.ts';
 

@@ -11,8 +11,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { chooseCourse, type View } from '../core/postgresql/decision.ts';
-import { formatLsn, holds, type Position, type Timeline, withoutEnd } from '../core/postgresql/position.ts';
+import { readText, writeDurably } from '../agents/files.ts';
+import { chooseCourse, type View } from '../core/replication/decision.ts';
+import { formatLsn, holds, type Position, type Timeline, withoutEnd } from '../core/replication/position.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
 import {
@@ -26,7 +27,6 @@ import {
   updateSideFile,
   writeSideFile,
 } from './data-folder.ts';
-import { readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { log } from './log.ts';
 import { findManualWork, stampAsManual } from './manual-work.ts';

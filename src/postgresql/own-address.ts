@@ -1,7 +1,7 @@
 /** The address that a primary announces to its standbys: that of its first link in the running Corosync. */
 import { spawnSync } from 'node:child_process';
 import { networkInterfaces, uptime } from 'node:os';
-import { runAsRoot } from './account.ts';
+import { runAsRoot } from '../agents/account.ts';
 import type { Context } from './context.ts';
 import { readSideFile } from './data-folder.ts';
 

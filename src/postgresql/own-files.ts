@@ -16,9 +16,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { isRoot, runAsRoot } from './account.ts';
+import { isRoot, runAsRoot } from '../agents/account.ts';
+import { deleteDurably, flush, listFolder } from '../agents/files.ts';
 import { hasData, hasSideFile } from './data-folder.ts';
-import { deleteDurably, flush, listFolder } from './files.ts';
 import type { Instance } from './instance.ts';
 import { findPosition, mayDiscardData } from './manual-work.ts';
 

@@ -10,7 +10,7 @@ import {
   startPrimary,
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
-import type { Report } from '../core/postgresql/decision.ts';
+import type { Report } from '../core/replication/decision.ts';
 import { ACTIONS } from './actions.ts';
 import { reportPrimary, tendPrimary } from './primary.ts';
 import { nameSlot, readServerFacts, type ServerFacts } from './queries.ts';

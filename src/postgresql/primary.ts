@@ -1,17 +1,19 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../agents/action.ts';
+import { measureDisk, readText } from '../agents/files.ts';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { COMMITS_WAIT, formatState, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
+import { WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
   findPrimary,
   planPromotion,
   planReplication,
   type Report,
   type Step,
-} from '../core/postgresql/decision.ts';
-import { formatRecord } from '../core/postgresql/record.ts';
+} from '../core/replication/decision.ts';
+import { formatRecord } from '../core/replication/record.ts';
+import { COMMITS_WAIT, formatState, SCORES } from '../core/replication/states.ts';
 import { readProcess } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import { reportBacklog } from './backlog.ts';
@@ -20,7 +22,6 @@ import { reportClusterSettings } from './cluster-file.ts';
 import { watchConnections } from './connections.ts';
 import type { Context, Occasion, Settlement } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
-import { measureDisk, readText } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
 import type { Instance } from './instance.ts';

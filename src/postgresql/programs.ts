@@ -1,8 +1,9 @@
 /** Runs the programs of PostgreSQL under the database's account. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import { isRoot, listIdentityOptions, runAsRoot } from '../agents/account.ts';
+import { getLastLines } from '../system/last-lines.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
-import { isRoot, listIdentityOptions, runAsRoot } from './account.ts';
 import { readServerEnvironment } from './environment.ts';
 import type { Instance } from './instance.ts';
 
@@ -19,13 +20,6 @@ function prepareProgram({ account, programs }: Instance, [program, ...words]: Co
 }
 
 export class ProgramTimeout extends Error {}
-
-export const getLastLines = (text: string): string =>
-  text
-    .trim()
-    .split(/\s*[\r\n]\s*/)
-    .slice(-2)
-    .join('; ');
 
 /** Returns the output, and throws if the program fails. A timeout of 0 is none. */
 export function runProgram(

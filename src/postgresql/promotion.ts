@@ -1,5 +1,5 @@
 import { attempt } from '../agents/action.ts';
-import { NEXT_STAMP_PREFIX } from '../core/postgresql/position.ts';
+import { NEXT_STAMP_PREFIX } from '../core/replication/position.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import type { Context } from './context.ts';
 import { readControl } from './data-folder.ts';

@@ -1,8 +1,8 @@
 /** Queries the local server. A replication connection does not count for `max_connections`, so it also works when all are in use. */
 
 import { describeError } from '../core/base/failure.ts';
-import type { PlacedReport } from '../core/postgresql/decision.ts';
-import { type Position, parseLsn } from '../core/postgresql/position.ts';
+import type { PlacedReport } from '../core/replication/decision.ts';
+import { type Position, parseLsn } from '../core/replication/position.ts';
 import { readTimelines } from './data-folder.ts';
 import { isLoginRefused, type Login, queryDirectly } from './direct-query.ts';
 import type { Instance } from './instance.ts';

@@ -8,9 +8,9 @@ import {
   repair,
   SUCCESSOR,
 } from '../../test/support/hosts/fake-postgresql.ts';
-import type { Repair } from '../core/postgresql/decision.ts';
+import { listFolder } from '../agents/files.ts';
+import type { Repair } from '../core/replication/decision.ts';
 import { ACTIONS } from './actions.ts';
-import { listFolder } from './files.ts';
 import { keepWal } from './kept-folders.ts';
 import { findPostmaster } from './server.ts';
 

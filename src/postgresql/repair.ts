@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { moveDurably } from '../agents/files.ts';
 import { assert } from '../core/base/assert.ts';
 import { describeError } from '../core/base/failure.ts';
-import { formatState } from '../core/postgresql/attributes.ts';
+import { formatState } from '../core/replication/states.ts';
 import { shieldUnarchived } from './backlog.ts';
 import { checkUntouched, copyPrimary } from './copy.ts';
 import {
@@ -15,7 +16,6 @@ import {
 } from './data-folder.ts';
 import { explainLoginError } from './disconnection.ts';
 import { continueExchange } from './exchange.ts';
-import { moveDurably } from './files.ts';
 import { keepWal } from './kept-folders.ts';
 import { log } from './log.ts';
 import { markUnusable } from './manual-work.ts';

@@ -5,9 +5,9 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { listFolder } from '../agents/files.ts';
 import type { Context } from './context.ts';
 import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
-import { listFolder } from './files.ts';
 import type { Instance } from './instance.ts';
 import { RunFolder } from './run-state.ts';
 import { listTablespaceFolders } from './tablespaces.ts';

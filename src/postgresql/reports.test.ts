@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createCopy, onFirstTimeline } from '../../test/support/hosts/fake-postgresql.ts';
-import type { Report } from '../core/postgresql/decision.ts';
+import type { Report } from '../core/replication/decision.ts';
 import { Cluster } from './cluster.ts';
 import { moveMark } from './reports.ts';
 

@@ -1,8 +1,9 @@
 /** The mark, the score and the report of a copy. */
-import { formatState, SCORES } from '../core/postgresql/attributes.ts';
-import { advanceMark, findPrimary, type Report, type View } from '../core/postgresql/decision.ts';
-import type { Mark } from '../core/postgresql/position.ts';
-import { listTimelines } from '../core/postgresql/position.ts';
+
+import { advanceMark, findPrimary, type Report, type View } from '../core/replication/decision.ts';
+import type { Mark } from '../core/replication/position.ts';
+import { listTimelines } from '../core/replication/position.ts';
+import { formatState, SCORES } from '../core/replication/states.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Context } from './context.ts';
 import { hasUsableData, isDiskFull, readMark, readSideFile, writeSideFile } from './data-folder.ts';

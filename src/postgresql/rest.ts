@@ -2,8 +2,9 @@
  * A copy is at rest while its next monitor would only confirm the last one. The executor then waits for the whole interval, unless one
  * of the named processes ends: see src/core/daemons/executor/rest.ts.
  */
-import { SCORES } from '../core/postgresql/attributes.ts';
-import type { Report } from '../core/postgresql/decision.ts';
+
+import type { Report } from '../core/replication/decision.ts';
+import { SCORES } from '../core/replication/states.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
 import type { ServerFacts } from './queries.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { FakeDatabase, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
-import { parseHistory } from '../core/postgresql/position.ts';
+import { parseHistory } from '../core/replication/position.ts';
 import { inspectCopy } from './host-facts.ts';
 import { beginRecovery, needsRecovery, readRecoveryEnd } from './restored-copy.ts';
 

@@ -2,15 +2,16 @@
 
 import { closeSync, existsSync, openSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatLsn, type Position } from '../core/postgresql/position.ts';
+import { deleteDurably, readText } from '../agents/files.ts';
+import { formatLsn, type Position } from '../core/replication/position.ts';
+import { getLastLines } from '../system/last-lines.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import { findRestoreCommand } from './archive-commands.ts';
 import { listUnarchived, locateUnarchived } from './backlog.ts';
 import { checkDataFolder } from './data-directory.ts';
 import { getHistoryPath, listReady, listSegments, readControl } from './data-folder.ts';
-import { deleteDurably, readText } from './files.ts';
 import type { Instance } from './instance.ts';
-import { getLastLines, readConfigured, spawnAsServer } from './programs.ts';
+import { readConfigured, spawnAsServer } from './programs.ts';
 import { query } from './queries.ts';
 import { findNewTarget } from './recovery-targets.ts';
 import { findPostmaster } from './server.ts';

@@ -1,10 +1,11 @@
 /** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
 import { existsSync, mkdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterSettings, SettingsReport } from '../core/postgresql/cluster-settings.ts';
+import { runAsRoot } from '../agents/account.ts';
+import { readText } from '../agents/files.ts';
+import type { ClusterSettings } from '../core/postgresql/cluster-settings.ts';
+import type { SettingsReport } from '../core/replication/settings-report.ts';
 import { replaceFileSync } from '../system/replace-file.ts';
-import { runAsRoot } from './account.ts';
-import { readText } from './files.ts';
 
 /** The leader of a session in the background. */
 export interface Leader {

@@ -11,7 +11,10 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { runAsRoot } from '../agents/account.ts';
+import { readText, writeDurably } from '../agents/files.ts';
 import { killAll } from '../system/kill-all.ts';
+import { getLastLines } from '../system/last-lines.ts';
 import {
   listProcesses,
   type ProcessEntry,
@@ -20,13 +23,11 @@ import {
   sendSignal,
 } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
-import { runAsRoot } from './account.ts';
 import type { Context } from './context.ts';
 import { type Control, readControl } from './data-folder.ts';
-import { readText, writeDurably } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { log } from './log.ts';
-import { getLastLines, runProgram, spawnAsServer } from './programs.ts';
+import { runProgram, spawnAsServer } from './programs.ts';
 import { TARGET_SETTINGS } from './recovery-targets.ts';
 import { deleteAutoSettings, isAgentSettingsFile, REPLICATION_ROLE, writeSettings } from './settings.ts';
 

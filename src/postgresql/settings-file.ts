@@ -1,7 +1,7 @@
 /** Reads files in the syntax of postgresql.conf without a program of PostgreSQL, on which a stop must not depend. */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { listFolder } from './files.ts';
+import { listFolder } from '../agents/files.ts';
 
 type Setting = readonly [name: string, value: string];
 

@@ -9,11 +9,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isCommandLine } from '../core/model/command-lines.ts';
 import { hideValue } from '../core/model/secrets.ts';
-import {
-  type ClusterSettings,
-  listDifferentNames,
-  type SettingsReport,
-} from '../core/postgresql/cluster-settings.ts';
+import { type ClusterSettings, listDifferentNames } from '../core/postgresql/cluster-settings.ts';
+import type { SettingsReport } from '../core/replication/settings-report.ts';
 import type { Context } from './context.ts';
 import { findPostmaster } from './server.ts';
 

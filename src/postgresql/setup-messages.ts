@@ -1,4 +1,5 @@
 /** The job that a script of the shell sends to a host over ssh, and the facts with which the host answers. */
+import { STARTER } from '../agents/starter.ts';
 import { type Failure, failWith } from '../core/base/failure.ts';
 import {
   ANY_TEXT,
@@ -14,7 +15,7 @@ import {
   type Shape,
   type TypeOf,
 } from '../core/base/shape.ts';
-import type { Mark, Position, Timeline } from '../core/postgresql/position.ts';
+import type { Mark, Position, Timeline } from '../core/replication/position.ts';
 import type { Parameters } from './instance.ts';
 
 const TEXTS = list(ANY_TEXT);
@@ -149,18 +150,6 @@ const SETTINGS_AUDIT = openRecord({
 });
 
 export type SettingsAudit = TypeOf<typeof SETTINGS_AUDIT>;
-
-const STARTER = openRecord({
-  name: ANY_TEXT,
-  /** It runs nothing but this server, so the set-up may disable it. */
-  isOwn: BOOLEAN,
-  isEnabled: BOOLEAN,
-  /** Enabled services that start it, also while it is disabled. */
-  dependents: TEXTS,
-});
-
-/** A unit of systemd that starts the server. */
-export type Starter = TypeOf<typeof STARTER>;
 
 const AUDIT = SETTINGS_AUDIT.extend({
   starters: list(STARTER),

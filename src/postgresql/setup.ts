@@ -2,13 +2,13 @@
 
 import { existsSync, lchownSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { awaitAs, runAsRoot } from '../agents/account.ts';
+import { deleteDurably } from '../agents/files.ts';
 import { findRefusal, grantAccess, listSourceAddresses } from './access.ts';
-import { awaitAs, runAsRoot } from './account.ts';
 import { auditHost } from './audit.ts';
 import { createSettingsReader } from './configured-settings.ts';
 import { getSidePath, hasSideFile } from './data-folder.ts';
 import { saveVariables, selectUnsaved } from './environment.ts';
-import { deleteDurably } from './files.ts';
 import { requestFreeTimeline } from './free-timeline.ts';
 import { inspectCopy, listLostOptions } from './host-facts.ts';
 import { findInstance, type Instance, listDataFolders } from './instance.ts';

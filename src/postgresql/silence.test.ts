@@ -11,7 +11,7 @@ import {
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { ClusterSilence } from '../agents/cluster-link.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { SCORES } from '../core/postgresql/attributes.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { ACTIONS } from './actions.ts';
 import { findPostmaster } from './server.ts';
 import { isHung, recordSilence } from './silence.ts';

@@ -1,5 +1,5 @@
 /** A standby's part in the synchronization of logical slots: it follows the offer in the report of its primary. */
-import type { Report } from '../core/postgresql/decision.ts';
+import type { Report } from '../core/replication/decision.ts';
 import type { Context } from './context.ts';
 import { log } from './log.ts';
 import { formatSlotDeletion, nameStandbySlot, query, type ServerFacts } from './queries.ts';

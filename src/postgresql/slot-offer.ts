@@ -8,8 +8,8 @@
  */
 
 import { attempt } from '../agents/action.ts';
-import type { Report, SlotOffer } from '../core/postgresql/decision.ts';
 import type { HeldSlot } from '../core/postgresql/logical-slots.ts';
+import type { Report, SlotOffer } from '../core/replication/decision.ts';
 import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
 import { logDecision } from './log.ts';

@@ -10,8 +10,9 @@ import {
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
-import type { Report } from '../core/postgresql/decision.ts';
+import { WAL_STALLED } from '../core/postgresql/attributes.ts';
+import type { Report } from '../core/replication/decision.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { ACTIONS } from './actions.ts';
 import { readServerFacts } from './queries.ts';
 import { findPostmaster } from './server.ts';

@@ -6,10 +6,10 @@
  */
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import type { Report } from '../core/postgresql/decision.ts';
+import { runAsRoot } from '../agents/account.ts';
+import type { Report } from '../core/replication/decision.ts';
 import { readProcess } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
-import { runAsRoot } from './account.ts';
 import { isRunning } from './background.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';

@@ -1,10 +1,10 @@
 /** Chooses the synchronous standby. Only that one can take over, so the scheduler must be willing to promote it (rule 13). */
 import { uptime } from 'node:os';
-import { holds } from '../core/postgresql/position.ts';
-import { rankStandbys } from '../core/postgresql/standby-rank.ts';
+import { MEGABYTE } from '../agents/files.ts';
+import { holds } from '../core/replication/position.ts';
+import { rankStandbys } from '../core/replication/standby-rank.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
-import { MEGABYTE } from './files.ts';
 import type { ServerFacts } from './queries.ts';
 import { parseStandbyNames } from './settings.ts';
 import { followReturns, listDistantNodes } from './standby-sites.ts';

@@ -13,7 +13,7 @@ import {
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { replaceInFs } from '../../test/support/hosts/service-host.ts';
-import { SCORES } from '../core/postgresql/attributes.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { ACTIONS } from './actions.ts';
 import type { ServerFacts } from './queries.ts';
 import { findPostmaster, stopServer } from './server.ts';

@@ -2,8 +2,9 @@
 
 import { uptime } from 'node:os';
 import { attempt } from '../agents/action.ts';
+import { MEGABYTE } from '../agents/files.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { formatState, NO_SERVER, SCORES, WAL_STALLED } from '../core/postgresql/attributes.ts';
+import { WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
   type Course,
   chooseCourse,
@@ -11,7 +12,8 @@ import {
   planPromotion,
   type Report,
   type View,
-} from '../core/postgresql/decision.ts';
+} from '../core/replication/decision.ts';
+import { formatState, NO_SERVER, SCORES } from '../core/replication/states.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { beginRepair, withFailedRepair } from './background.ts';
 import { reportBacklog } from './backlog.ts';
@@ -21,7 +23,6 @@ import { watchConnections } from './connections.ts';
 import type { Context, Occasion, Settlement } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { describeDisconnection, tryConnection } from './disconnection.ts';
-import { MEGABYTE } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
 import { findNewestKept } from './kept-folders.ts';

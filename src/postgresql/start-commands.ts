@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAsRoot } from './account.ts';
+import { runAsRoot } from '../agents/account.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { unlessUnreadable } from './settings-file.ts';
 

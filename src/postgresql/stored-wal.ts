@@ -1,8 +1,8 @@
 /** The WAL on the disk of a standby, where that differs from the position of its server or its control file. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BareBackup } from '../core/postgresql/decision.ts';
-import { formatLsn, holds, type Position, parseLsn, toMark } from '../core/postgresql/position.ts';
+import type { BareBackup } from '../core/replication/decision.ts';
+import { formatLsn, holds, type Position, parseLsn, toMark } from '../core/replication/position.ts';
 import { isWritten, listSegments, readTimelines } from './data-folder.ts';
 import type { Instance } from './instance.ts';
 import { readBackupSign } from './manual-work.ts';

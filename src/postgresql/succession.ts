@@ -2,8 +2,9 @@
 import { sectionOf } from '../core/cib/sections.ts';
 import { listNodesAtOtherSites } from '../core/health/database-sites.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
-import { nameAttributes, SCORES } from '../core/postgresql/attributes.ts';
+import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { findPlaces } from '../core/rehearsal/pins.ts';
+import { SCORES } from '../core/replication/states.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, type XmlElement } from '../core/xml/element.ts';

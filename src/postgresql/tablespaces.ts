@@ -2,9 +2,9 @@
 
 import { existsSync, lstatSync, opendirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PlacedReport } from '../core/postgresql/decision.ts';
+import { listFolder, readText } from '../agents/files.ts';
+import type { PlacedReport } from '../core/replication/decision.ts';
 import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
-import { listFolder, readText } from './files.ts';
 import type { Instance } from './instance.ts';
 import { queryPrimary } from './queries.ts';
 import { unlessUnreadable } from './settings-file.ts';

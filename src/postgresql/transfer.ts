@@ -1,9 +1,10 @@
 /** Runs the program of a repair, and publishes its progress. */
 import { once } from 'node:events';
-import { formatState } from '../core/postgresql/attributes.ts';
-import type { Repair } from '../core/postgresql/decision.ts';
+import type { Repair } from '../core/replication/decision.ts';
+import { formatState } from '../core/replication/states.ts';
+import { getLastLines } from '../system/last-lines.ts';
 import type { Instance } from './instance.ts';
-import { getLastLines, spawnProgram } from './programs.ts';
+import { spawnProgram } from './programs.ts';
 import { RunFolder } from './run-state.ts';
 
 export interface RepairJob {

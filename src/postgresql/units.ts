@@ -1,17 +1,17 @@
 /** The units of systemd that start a copy. With one of them, a fenced primary would boot writable beside its successor. */
 
 import { join } from 'node:path';
+import { runAsRoot } from '../agents/account.ts';
+import { listFolder, readText, writeDurably } from '../agents/files.ts';
+import type { Starter } from '../agents/starter.ts';
+import { disableUnits, isEnabled, readUnits, runSystemctl } from '../agents/systemd.ts';
 import { AGENT } from '../core/postgresql/attributes.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import type { UnitProperties } from '../system/systemd/unit-properties.ts';
-import { runAsRoot } from './account.ts';
 import type { Variables } from './environment.ts';
-import { listFolder, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { findPostmaster } from './server.ts';
-import type { Starter } from './setup-messages.ts';
 import { expandHome, namesCopy, readSmallFile, STARTS_SERVER } from './start-commands.ts';
-import { disableUnits, isEnabled, readUnits, runSystemctl } from './systemd.ts';
 import { PULLING, selectPossibleStarters } from './unit-search.ts';
 
 const OF_DISTRIBUTION = /^postgresql(?:-?\d+)?(?:@.+)?\.service$/;

@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
+import { listFolder } from '../agents/files.ts';
 import type { Context } from './context.ts';
-import { listFolder } from './files.ts';
 import type { Instance } from './instance.ts';
 import { query } from './queries.ts';
 import { listTablespaceFolders } from './tablespaces.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { createCopy, onFirstTimeline, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
-import type { Report } from '../core/postgresql/decision.ts';
+import type { Report } from '../core/replication/decision.ts';
 import type { ServerFacts } from './queries.ts';
 import { publishConsumers, rememberArchiver, takeOverArchive } from './wal-consumers.ts';
 

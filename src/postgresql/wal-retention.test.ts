@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { startPrimary } from '../../test/support/hosts/fake-postgresql.ts';
+import { MEGABYTE } from '../agents/files.ts';
 import { instant } from '../core/base/time.ts';
 import { ACTIONS } from './actions.ts';
-import { MEGABYTE } from './files.ts';
 
 /** A primary on a disk of 4,000 MB, so its usual value is 200 MB. Its standby b is stopped. */
 async function startAlone(context: TestContext, { freeMegabytes = 1000, statements = '' } = {}) {

@@ -5,9 +5,9 @@
  * A slot would keep growing there, and would take one of the slots that the backups need.
  */
 import { join } from 'node:path';
+import { MEGABYTE, measureDisk, RESERVE_BYTES } from '../agents/files.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
-import { MEGABYTE, measureDisk, RESERVE_BYTES } from './files.ts';
 import { log } from './log.ts';
 import type { ServerFacts } from './queries.ts';
 import { findUsualKeepBytes } from './settings.ts';

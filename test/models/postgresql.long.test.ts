@@ -7,7 +7,7 @@ import {
   planReplication,
   type Step,
   type View,
-} from '../../src/core/postgresql/decision.ts';
+} from '../../src/core/replication/decision.ts';
 import { type Bounds, explore, RULES, type Rules } from './postgresql.ts';
 
 /** `FULL_SWEEP=1` raises the bounds, and takes twice as long. */

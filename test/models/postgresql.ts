@@ -17,16 +17,16 @@ import {
   type Report,
   type Step,
   type View,
-} from '../../src/core/postgresql/decision.ts';
+} from '../../src/core/replication/decision.ts';
 import {
   isManualTimeline,
   listTimelines,
   NEXT_STAMP_PREFIX,
   type Position,
   parseHistory,
-} from '../../src/core/postgresql/position.ts';
-import { type DatabaseRecord, formatRecord } from '../../src/core/postgresql/record.ts';
-import { rankStandbys } from '../../src/core/postgresql/standby-rank.ts';
+} from '../../src/core/replication/position.ts';
+import { type DatabaseRecord, formatRecord } from '../../src/core/replication/record.ts';
+import { rankStandbys } from '../../src/core/replication/standby-rank.ts';
 import { search } from './search.ts';
 
 export const RULES = {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { instant } from '../../src/core/base/time.ts';
 import { setAttributeValue } from '../../src/core/crm-language/edit/attribute-values.ts';
-import type { Report } from '../../src/core/postgresql/decision.ts';
+import type { Report } from '../../src/core/replication/decision.ts';
 import { startOnPaper } from '../support/clusters/paper-cluster.ts';
 import { createSite, type Host, type Hosts, insert, REQUIRES_POSTGRESQL } from './site.ts';
 

@@ -4,9 +4,9 @@ import fs, { appendFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { MEGABYTE } from '../../src/agents/files.ts';
 import { instant } from '../../src/core/base/time.ts';
 import { compareFurtherSettings, compareSettings } from '../../src/crmsh/postgresql/settings-findings.ts';
-import { MEGABYTE } from '../../src/postgresql/files.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
 import { startOnPaper } from '../support/clusters/paper-cluster.ts';
 import {

@@ -4,7 +4,7 @@ import childProcess from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import { awaitAs } from '../../src/postgresql/account.ts';
+import { awaitAs } from '../../src/agents/account.ts';
 import { type Login, queryDirectly } from '../../src/postgresql/direct-query.ts';
 import { ProgramTimeout } from '../../src/postgresql/programs.ts';
 import { readServerFacts } from '../../src/postgresql/queries.ts';

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isRoot } from '../../src/postgresql/account.ts';
+import { isRoot } from '../../src/agents/account.ts';
 import { giveUpData } from '../../src/postgresql/manual-work.ts';
 import { addArchive, awaitArchived, fillSegment, setArchive } from './archive.ts';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { holds } from '../../src/core/postgresql/position.ts';
+import { readText } from '../../src/agents/files.ts';
+import { holds } from '../../src/core/replication/position.ts';
 import { readControl, readMark } from '../../src/postgresql/data-folder.ts';
-import { readText } from '../../src/postgresql/files.ts';
 import { spawnProgram } from '../../src/postgresql/programs.ts';
 import { query } from '../../src/postgresql/queries.ts';
 import { findPostmaster } from '../../src/postgresql/server.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { AFTER_FAILED_REPAIR, NO_PASSWORD } from '../../src/core/postgresql/attributes.ts';
+import { AFTER_FAILED_REPAIR, NO_PASSWORD } from '../../src/core/replication/states.ts';
 import { spawnProgram } from '../../src/postgresql/programs.ts';
 import { RunFolder } from '../../src/postgresql/run-state.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';

@@ -1,5 +1,5 @@
 /** The states from which PostgreSQL is set up, with the data on each host in turn. */
-import { findRecord } from '../../src/core/postgresql/record.ts';
+import { findRecord } from '../../src/core/replication/record.ts';
 import { load } from '../support/clusters/paper-cluster.ts';
 import { AUDIT, DatabaseHosts } from '../support/hosts/database-hosts.ts';
 import { onFirstTimeline } from '../support/hosts/fake-postgresql.ts';

@@ -14,14 +14,14 @@ import {
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { findAccount, isRoot } from '../../src/agents/account.ts';
+import { readText } from '../../src/agents/files.ts';
 import { createRecordWrite, getProperties, listNodes, readRecord } from '../../src/core/redis/record.ts';
 import { REDIS_AGENT } from '../../src/databases/redis/agent/agent.ts';
 import { Client } from '../../src/databases/redis/client.ts';
 import { enrolInFiles } from '../../src/databases/redis/enrolment.ts';
 import { findInstallation } from '../../src/databases/redis/installation.ts';
 import { performRedisJob } from '../../src/databases/redis/steps.ts';
-import { findAccount, isRoot } from '../../src/postgresql/account.ts';
-import { readText } from '../../src/postgresql/files.ts';
 import { killAll } from '../../src/system/kill-all.ts';
 import { listProcesses, sendSignal } from '../../src/system/process-table.ts';
 import { waitUntil } from '../../src/system/wait-until.ts';

@@ -25,7 +25,7 @@ const STORED_DATA_READERS = [
   'src/core/daemons/cib-manager/storage/saved-status.ts',
   'src/core/events/old-forms.ts',
   'src/core/healing/rehearse.ts',
-  'src/core/postgresql/position.ts',
+  'src/core/replication/position.ts',
   'src/core/status/fenced-failures.ts',
   'src/crmsh/procedures/backup-file.ts',
   'src/crmsh/procedures/roll.ts',

@@ -3,21 +3,19 @@
 import { parseState } from '../cib/copy-attributes.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
+import { AGENT, nameAttributes, WAL_STALLED } from '../postgresql/attributes.ts';
+import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
+import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
+import { type DatabaseRecord, findRecord, listRecordedNodes, readRecord } from '../replication/record.ts';
 import {
   AFTER_FAILED_REPAIR,
-  AGENT,
   COMMITS_WAIT,
   findNewerCopy,
   isManualConflict,
   isStreaming,
   NO_PASSWORD,
   NO_SERVER,
-  nameAttributes,
-  WAL_STALLED,
-} from '../postgresql/attributes.ts';
-import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
-import { type DatabaseRecord, findRecord, listRecordedNodes, readRecord } from '../postgresql/record.ts';
-import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
+} from '../replication/states.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findSite, findSiteAttribute, listNodesAtOtherSites } from './database-sites.ts';

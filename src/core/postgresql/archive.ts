@@ -1,5 +1,5 @@
 /** Which files a former primary owes to the WAL archive (rule 8). */
-import { holds, type Mark, type Position, withFinalStamp, withoutEnd } from './position.ts';
+import { holds, type Mark, type Position, withFinalStamp, withoutEnd } from '../replication/position.ts';
 
 export interface UnarchivedFile {
   readonly name: string;

@@ -1,8 +1,8 @@
 /**
- * The node attributes that the agent for PostgreSQL writes. Their values are a released format: the nodes of other releases read the
- * conditions and the phrases that this file declares. All other words in the details are free.
+ * The node attributes that the agent for PostgreSQL writes. Their values are a released format.
+ * `core/replication/states.ts` has the scores and the states.
  */
-import { joinState, nameCopyAttributes, parseState } from '../cib/copy-attributes.ts';
+import { nameCopyAttributes } from '../cib/copy-attributes.ts';
 
 export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
 
@@ -27,68 +27,5 @@ export const nameAttributes = (resource: string) => ({
   connections: `${resource}-used-up-connections`,
 });
 
-/** Scores only guide the scheduler. The action `promote` decides again. */
-export const SCORES = {
-  primary: '1000',
-  /** So a restart leaves the primary on its node. */
-  stoppedPrimary: '200',
-  recorded: '100',
-  /** Its standby is ready sooner, and may lack the cause of the crash. */
-  crashedPrimary: '50',
-  /** Before a switchover, the primary makes this standby the synchronous one. */
-  streaming: '10',
-  /** A constraint would outweigh any other negative score. */
-  never: '-INFINITY',
-} as const;
-
-type Condition =
-  | 'primary'
-  | 'synchronous standby'
-  | 'standby'
-  | 'starting'
-  | 'stopped'
-  /** There is no primary, and this copy cannot become it. */
-  | 'waiting'
-  | 'repairing'
-  /** The agent cannot do its work. It tries again. */
-  | 'hindered'
-  /** The data conflict with those of the primary, or are a person's work. */
-  | 'conflict';
-
-/** The details of a strict primary without a standby. */
-export const COMMITS_WAIT = 'commits wait for a standby';
-
 /** The details of a primary, or of a `hindered` standby, whose WAL stands still. */
 export const WAL_STALLED = 'the disk of its WAL does not answer';
-
-/** The begin of the details of a standby that gets no WAL from its primary. */
-export const NOT_CONNECTED = 'not connected to';
-
-/** The end of the details of a `waiting` copy that answers no query. */
-export const NO_SERVER = '; its server accepts no connections';
-
-/** In the details of a copy whose host has lost the folder beside the data. */
-export const NO_PASSWORD = 'this host lacks the password for the replication';
-
-/** The end of the details of a copy that has not streamed since a repair has failed. */
-export const AFTER_FAILED_REPAIR = 'an earlier repair has failed';
-
-/** In the details of a copy that a person has restored or promoted, and of each copy that waits for the decision about it. */
-export const BY_HAND = 'by hand';
-
-export const isManualConflict = (details: string): boolean => details.includes(` ${BY_HAND}`);
-
-/** In the details of a `waiting` copy, before the name of the node that has these commits. */
-export const LACKS_COMMITS = 'lacks commits that were confirmed on';
-
-export const findNewerCopy = (details: string): string | undefined =>
-  details.split(` ${LACKS_COMMITS} `)[1]?.replace(NO_SERVER, '');
-
-export const formatState: (condition: Condition, details?: string) => string = joinState;
-
-/** Whether a state is that of a standby which is connected to its primary. */
-export function isStreaming(state: string): boolean {
-  const { condition, details } = parseState(state);
-  const isStandby = condition.endsWith('standby');
-  return isStandby && !details.startsWith(NOT_CONNECTED);
-}

@@ -1,9 +1,10 @@
 /** The refusals that the set-ups of all databases share. */
+
+import type { Starter } from '../../agents/starter.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { Template } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
-import type { Starter } from '../../postgresql/setup-messages.ts';
 import { readPairs } from '../hosts/run-jobs.ts';
 import type { Request } from './request.ts';
 

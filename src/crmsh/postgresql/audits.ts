@@ -1,10 +1,11 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
 import { isIP } from 'node:net';
+import type { Starter } from '../../agents/starter.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import type { HostFacts, Starter } from '../../postgresql/setup-messages.ts';
+import type { HostFacts } from '../../postgresql/setup-messages.ts';
 import { normalizeAddress } from '../../system/normalize-address.ts';
 import { BOOT_DANGER, describeDependents } from '../databases/request-checks.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';

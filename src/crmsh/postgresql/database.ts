@@ -4,7 +4,7 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
-import { createRecordWrite, type DatabaseRecord, findRecord } from '../../core/postgresql/record.ts';
+import { createRecordWrite, type DatabaseRecord, findRecord } from '../../core/replication/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { HostFacts } from '../../postgresql/setup-messages.ts';

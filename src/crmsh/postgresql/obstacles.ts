@@ -1,8 +1,8 @@
 /** The reasons for which the scripts refuse to change the hosts. */
 import { assert } from '../../core/base/assert.ts';
-import { holds, withoutEnd } from '../../core/postgresql/position.ts';
-import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
+import { holds, withoutEnd } from '../../core/replication/position.ts';
+import { listRecordedNodes } from '../../core/replication/record.ts';
 import { describeUnusableCopy } from '../../planning/procedures/database-copies.ts';
 import { describeStarter } from './audits.ts';
 import type { Copy, Database } from './database.ts';

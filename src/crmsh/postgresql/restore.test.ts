@@ -9,7 +9,7 @@ import {
   NOW,
   RESTORED,
 } from '../../../test/support/hosts/database-hosts.ts';
-import { parseHistory } from '../../core/postgresql/position.ts';
+import { parseHistory } from '../../core/replication/position.ts';
 
 test('a restore archives the last WAL, and stops all copies until it is finished', async () => {
   const hosts = new DatabaseHosts();

@@ -2,11 +2,8 @@
 import type { ProcedureClient } from '../../client/procedure.ts';
 import { readReport } from '../../client/standby-trial.ts';
 import { listDatabases } from '../../core/health/postgresql.ts';
-import {
-  findRefusal,
-  readClusterSettings,
-  type SettingsReport,
-} from '../../core/postgresql/cluster-settings.ts';
+import { findRefusal, readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
+import type { SettingsReport } from '../../core/replication/settings-report.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { identifySettings } from '../../postgresql/cluster-file.ts';

@@ -1,8 +1,8 @@
 /** `crm script run postgresql-takeover`: a person promotes a copy that the agent refuses. */
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
-import { holds } from '../../core/postgresql/position.ts';
-import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { findRestoredNode, formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
+import { holds } from '../../core/replication/position.ts';
+import { listRecordedNodes } from '../../core/replication/record.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { warnOfArchive } from './audits.ts';

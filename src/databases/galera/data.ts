@@ -1,9 +1,9 @@
 /** The files of one MariaDB. All questions are answered without a server. */
 import { chownSync, existsSync, globSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { deleteDurably, listFolder, readText } from '../../agents/files.ts';
 import { isInFolder } from '../../core/model/data-folders.ts';
 import { parseGaleraUuid, SYSTEM_DATABASES } from '../../core/model/galera.ts';
-import { deleteDurably, listFolder, readText } from '../../postgresql/files.ts';
 import { keepAside, locateKeptData } from '../kept-data.ts';
 import type { Options } from './settings.ts';
 

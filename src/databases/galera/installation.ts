@@ -1,13 +1,13 @@
 /** The programs of MariaDB on this host. `steps.ts` has the decisions, and its tests replace this file. */
 import { chmodSync, chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Account, findAccount } from '../../agents/account.ts';
+import { readText } from '../../agents/files.ts';
+import type { Starter } from '../../agents/starter.ts';
+import { disableUnits, listNamedStarters } from '../../agents/systemd.ts';
 import { MYSQL_DATA_FOLDER } from '../../core/model/data-folders.ts';
 import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
-import { type Account, findAccount } from '../../postgresql/account.ts';
-import { readText } from '../../postgresql/files.ts';
-import { getLastLines } from '../../postgresql/programs.ts';
-import type { Starter } from '../../postgresql/setup-messages.ts';
-import { disableUnits, listNamedStarters } from '../../postgresql/systemd.ts';
+import { getLastLines } from '../../system/last-lines.ts';
 import { readProcessFile } from '../../system/process-table.ts';
 import type { Job } from '../job.ts';
 import {

@@ -1,9 +1,9 @@
 /** The steps of `crm script run galera` on one host. */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { measureDisk, readText, writeDurably } from '../../agents/files.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
-import { measureDisk, readText, writeDurably } from '../../postgresql/files.ts';
 import type { Job, ServerFacts, Step } from '../job.ts';
 import { locateKeptData } from '../kept-data.ts';
 import { run } from '../programs.ts';

@@ -10,7 +10,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { moveDurably, readText, writeDurably } from '../../postgresql/files.ts';
+import { moveDurably, readText, writeDurably } from '../../agents/files.ts';
 import { TEMPORARY_SUFFIX } from '../../system/replace-file.ts';
 import { hasWritesInLog } from './files.ts';
 import { type Installation, locateSecret } from './installation.ts';

@@ -1,7 +1,7 @@
 /** Reads the content of a Redis from its files. No server is started for that: with the wrong settings, its stop would overwrite the dump. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { listFolder } from '../../postgresql/files.ts';
+import { listFolder } from '../../agents/files.ts';
 import { run } from '../programs.ts';
 import type { Installation } from './installation.ts';
 import type { Settings } from './settings.ts';

@@ -1,7 +1,7 @@
 /** The program, the account and the files of Redis or Valkey on this host. */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type Account, findAccount } from '../../postgresql/account.ts';
+import { type Account, findAccount } from '../../agents/account.ts';
 import { readProcessFile } from '../../system/process-table.ts';
 
 export type Parameters = Readonly<Record<string, string | undefined>>;

@@ -1,6 +1,6 @@
 /** The user with which the agent and the replicas log in. It does not depend on `requirepass`, so a new password stops nothing. */
 import { hash } from 'node:crypto';
-import { readText } from '../../postgresql/files.ts';
+import { readText } from '../../agents/files.ts';
 import { Client, type Login, Refusal } from './client.ts';
 import { type Installation, locateSecret } from './installation.ts';
 

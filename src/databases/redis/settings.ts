@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../../core/base/failure.ts';
-import { getLastLines } from '../../postgresql/programs.ts';
+import { getLastLines } from '../../system/last-lines.ts';
 import { withTrialServer } from '../programs.ts';
 import { Client, type Fields } from './client.ts';
 import type { Installation } from './installation.ts';

@@ -1,10 +1,10 @@
 /** The steps of `crm script run redis` on one host. */
 import { createHmac } from 'node:crypto';
 import { join } from 'node:path';
+import { disableUnits, listNamedStarters, runSystemctl } from '../../agents/systemd.ts';
 import { expectDefined, unreachable } from '../../core/base/assert.ts';
 import { parseMark } from '../../core/redis/mark.ts';
 import type { RedisState } from '../../core/redis/server-state.ts';
-import { disableUnits, listNamedStarters, runSystemctl } from '../../postgresql/systemd.ts';
 import type { Job, ServerFacts, Step } from '../job.ts';
 import { keepAside, locateKeptData } from '../kept-data.ts';
 import { stopServerProcesses, waitOrFail } from '../programs.ts';

@@ -1,8 +1,8 @@
 /** The copies of PostgreSQL during a restore: which commits they have, and which ones the restore would lose. */
 import { formatList } from '../../core/base/text.ts';
-import { holds, type Mark, type Position, withoutEnd } from '../../core/postgresql/position.ts';
-import { type DatabaseRecord, listRecordedNodes } from '../../core/postgresql/record.ts';
 import { findRestoredNode, formatScript, nameRestoreBan } from '../../core/postgresql/restore-ban.ts';
+import { holds, type Mark, type Position, withoutEnd } from '../../core/replication/position.ts';
+import { type DatabaseRecord, listRecordedNodes } from '../../core/replication/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 
 export interface RestoreGoal {

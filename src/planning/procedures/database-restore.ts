@@ -9,8 +9,6 @@
 import { assert } from '../../core/base/assert.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { MINUS_INFINITY } from '../../core/model/score.ts';
-import { holds } from '../../core/postgresql/position.ts';
-import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import {
   createRestoreBan,
   findRestoredNode,
@@ -18,6 +16,8 @@ import {
   formatScript,
   nameRestoreBan,
 } from '../../core/postgresql/restore-ban.ts';
+import { holds } from '../../core/replication/position.ts';
+import { listRecordedNodes } from '../../core/replication/record.ts';
 import { findLocationScores } from '../../core/report/simulation/location-scores.ts';
 import { getActiveNodes, hasPart } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';

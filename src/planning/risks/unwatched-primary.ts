@@ -6,7 +6,7 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import { listDatabases } from '../../core/health/postgresql.ts';
 import { isTrue } from '../../core/model/boolean.ts';
-import { readRecord } from '../../core/postgresql/record.ts';
+import { readRecord } from '../../core/replication/record.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';

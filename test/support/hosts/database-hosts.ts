@@ -1,7 +1,7 @@
 /** Hosts on paper that answer the jobs of the scripts for PostgreSQL. */
 import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
-import type { Report } from '../../../src/core/postgresql/decision.ts';
-import { findRecord } from '../../../src/core/postgresql/record.ts';
+import type { Report } from '../../../src/core/replication/decision.ts';
+import { findRecord } from '../../../src/core/replication/record.ts';
 import { element } from '../../../src/core/xml/element.ts';
 import {
   type Audit,

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { moveDurably } from '../../../postgresql/files.ts';
+import { moveDurably } from '../../../agents/files.ts';
 import type { Context } from './context.ts';
 import type { Server } from './observe.ts';
 import { findServerProcess, type ServerProcess, saveNotes } from './server-process.ts';

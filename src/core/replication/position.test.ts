@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SUCCESSOR } from '../../../test/support/hosts/fake-postgresql.ts';
-import { belongsInArchive } from './archive.ts';
+import { belongsInArchive } from '../postgresql/archive.ts';
 import { holds, isManualTimeline, listTimelines, parseHistory } from './position.ts';
 
 const read = (id: number, ...lines: readonly string[]) => ({

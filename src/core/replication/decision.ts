@@ -1,5 +1,5 @@
 /**
- * The decisions of the agent for PostgreSQL. docs/internals/postgresql.md has the reasons, and test/models checks them.
+ * The decisions of the agents for PostgreSQL and MariaDB. docs/internals/postgresql.md has the reasons, and test/models checks them.
  *
  * 1. Only a node in the record is promoted.
  * 2. The record changes before the server does. Only a confirmed write of the same action counts, and never a reading.
@@ -12,8 +12,6 @@
 
 import { assert } from '../base/assert.ts';
 import { type Failure, failWith } from '../base/failure.ts';
-import { BY_HAND, LACKS_COMMITS } from './attributes.ts';
-import type { SettingsReport } from './cluster-settings.ts';
 import {
   findFork,
   hasAmbiguousTimeline,
@@ -26,6 +24,8 @@ import {
   withoutEnd,
 } from './position.ts';
 import { type DatabaseRecord, listRecordedNodes } from './record.ts';
+import type { SettingsReport } from './settings-report.ts';
+import { BY_HAND, LACKS_COMMITS } from './states.ts';
 
 /** The facts that each node publishes about its copy. */
 export interface Report {

@@ -1,13 +1,13 @@
 /** Reads and disables units of systemd, for the set-ups of all databases. */
 import { spawnSync } from 'node:child_process';
+import { getLastLines } from '../system/last-lines.ts';
 import {
   listQueryWords,
   parseUnitProperties,
   type UnitProperties,
 } from '../system/systemd/unit-properties.ts';
 import { runAsRoot } from './account.ts';
-import { getLastLines } from './programs.ts';
-import type { Starter } from './setup-messages.ts';
+import type { Starter } from './starter.ts';
 
 export const runSystemctl = (...words: readonly string[]) =>
   runAsRoot(() => spawnSync('systemctl', words, { encoding: 'utf8', timeout: 300_000, maxBuffer: 2 ** 26 }));
