@@ -1,6 +1,6 @@
 /** The switchovers and drains that a server carries out. They continue without the client, whose address can move with them. */
 import type { ClusterEvent } from '../core/events/event.ts';
-import type { ProcedureRun } from '../planning/procedure-run.ts';
+import type { ProcedureRun } from '../planning/procedures/procedure-run.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { type Downtime, type ProcedureClient, type ProcedureResult, runProcedure } from './procedure.ts';
 

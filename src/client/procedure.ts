@@ -8,7 +8,6 @@ import { decodeEvents } from '../core/messages/recorder.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute } from '../core/xml/element.ts';
-import { formatProcedure } from '../planning/procedure-run.ts';
 import type { Write } from '../planning/procedures/aftermath.ts';
 import { type ActionResult, type Decision, OK } from '../planning/procedures/decision.ts';
 import {
@@ -17,6 +16,7 @@ import {
   type MoveGoal,
   type MoveQuestion,
 } from '../planning/procedures/procedure.ts';
+import { formatProcedure } from '../planning/procedures/procedure-run.ts';
 import { listTiedAddresses } from '../planning/procedures/reachability.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { withMark } from './procedure-mark.ts';

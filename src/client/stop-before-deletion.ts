@@ -1,4 +1,4 @@
-/** Writes a change that deletes running resources: whole, or not at all. See `planning/deletion-stops.ts`. */
+/** Writes a change that deletes running resources: whole, or not at all. See `planning/base/deletion-stops.ts`. */
 import { formatList } from '../core/base/text.ts';
 import { TRIAL } from '../core/cib/call.ts';
 import { addDeletionRequest, type DeletionRequest } from '../core/cib/deletion-request.ts';

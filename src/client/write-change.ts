@@ -3,8 +3,8 @@
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { type FirstPing, listFirstPings } from '../planning/first-pings.ts';
-import { listNewPings } from '../planning/new-pings.ts';
+import { type FirstPing, listFirstPings } from '../planning/outcomes/first-pings.ts';
+import { listNewPings } from '../planning/outcomes/new-pings.ts';
 import type { Admitted } from './admission.ts';
 import { checkConfirmation } from './confirmation.ts';
 import type { ProcedureClient } from './procedure.ts';

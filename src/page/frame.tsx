@@ -5,7 +5,7 @@ import { type FunctionComponent, type ReactNode, StrictMode, useEffect, useMemo 
 import { createRoot } from 'react-dom/client';
 import type { Overview } from '../core/health/overview.ts';
 import { listCauses } from '../core/health/summary.ts';
-import { compareTexts } from '../planning/statements.ts';
+import { compareTexts } from '../planning/base/statements.ts';
 import { ConfigurationPage } from './configuration/configuration.tsx';
 import { draftStore, followCluster } from './data/draft.ts';
 import { notice, useConfigurationVersion, useLive } from './data/live.ts';

@@ -1,8 +1,8 @@
 /** The keys of the page, and the field for searches, questions and commands. */
 import { type ReactNode, useEffect, useEffectEvent, useRef } from 'react';
 import type { Overview } from '../core/health/overview.ts';
-import { splitStatements } from '../planning/statements.ts';
-import { isNodeVerb, parseStep, type Step } from '../planning/steps.ts';
+import { splitStatements } from '../planning/base/statements.ts';
+import { isNodeVerb, parseStep, type Step } from '../planning/base/steps.ts';
 import { draftStore } from './data/draft.ts';
 import { live, notice } from './data/live.ts';
 import { select, selection, useSelection } from './data/selection.ts';

@@ -1,7 +1,7 @@
 /** The recovery after assumed failures, simulated on this page. */
 import type { ReactNode } from 'react';
 import { groupNodes } from '../core/rehearsal/node-groups.ts';
-import { formatNames } from '../planning/names.ts';
+import { formatNames } from '../planning/base/names.ts';
 import { usePlanner, useSeries } from './data/queries.ts';
 import { select, splitList, useSelection } from './data/selection.ts';
 import { Matrix } from './overview/matrix.tsx';

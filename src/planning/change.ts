@@ -17,16 +17,16 @@ import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
-import { applyStep } from './apply-step.ts';
-import { planCapacities } from './capacities.ts';
+import { hideSecrets } from './base/secrets.ts';
+import { findServiceSteps } from './base/service-steps.ts';
+import { compareTexts, type Difference } from './base/statements.ts';
+import { isResourceVerb, isTicketVerb, type Step } from './base/steps.ts';
+import { applyStep } from './edits/apply-step.ts';
+import { planCapacities } from './edits/capacities.ts';
+import { planScaling } from './edits/scaling.ts';
+import { planRemoval } from './edits/service-removal.ts';
 import { undoDifferences } from './procedures/undo.ts';
 import { keepAccess } from './risks/access.ts';
-import { planScaling } from './scaling.ts';
-import { hideSecrets } from './secrets.ts';
-import { planRemoval } from './service-removal.ts';
-import { findServiceSteps } from './service-steps.ts';
-import { compareTexts, type Difference } from './statements.ts';
-import { isResourceVerb, isTicketVerb, type Step } from './steps.ts';
 
 /** The parts are applied in this order. */
 export interface Change {

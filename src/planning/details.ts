@@ -12,7 +12,7 @@ import { findBooth, findBoothCommand } from '../core/status/booth.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, attributePairs, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
-import { listOptionSets, type Operation, type OptionKind } from './form-edits.ts';
+import { listOptionSets, type Operation, type OptionKind } from './edits/form-edits.ts';
 
 const PROBE_RESULTS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
 

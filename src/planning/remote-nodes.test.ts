@@ -5,8 +5,8 @@ import { REMOTE_EXAMPLE, startOnPaper } from '../../test/support/clusters/paper-
 import { instant } from '../core/base/time.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { showOnHosts } from '../page/overview/matrix-rows.ts';
+import type { Step } from './base/steps.ts';
 import { Planner } from './planner.ts';
-import type { Step } from './steps.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 

@@ -12,7 +12,7 @@ import { type Change, createRequest } from '../planning/change.ts';
 import { answer, Planner } from '../planning/planner.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { showFindings } from '../planning/risks/finding.ts';
-import { findRouting, listDowntimeParts } from '../planning/service-facts.ts';
+import { findRouting, listDowntimeParts } from '../planning/services/service-facts.ts';
 import { type Model, PaperModel } from './models.ts';
 
 export class LocalBackend implements Backend {

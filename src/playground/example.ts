@@ -6,8 +6,8 @@ import { Draft } from '../core/crm-language/draft.ts';
 import { setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../core/crm-language/objects.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { isPromotable, listMembers } from '../planning/apply-step.ts';
 import { applyChange, replaceText } from '../planning/change.ts';
+import { isPromotable, listMembers } from '../planning/edits/apply-step.ts';
 
 const MONITOR = 'op monitor interval=10s timeout=20s';
 

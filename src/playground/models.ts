@@ -9,7 +9,7 @@ import { nodeName } from '../core/model/names.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { getEffectiveTime } from '../core/rehearsal/simulate.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
-import { Journal } from '../planning/journal.ts';
+import { Journal } from '../planning/history/journal.ts';
 import { injectFaults } from '../sim/faults.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import type { SimNode } from '../sim/world/node.ts';

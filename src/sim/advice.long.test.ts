@@ -18,8 +18,8 @@ import { readFencingHistory } from '../core/report/status/fencing-history.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
+import { parseStep } from '../planning/base/steps.ts';
 import { createRequest } from '../planning/change.ts';
-import { parseStep } from '../planning/steps.ts';
 import { findCommandFolder } from '../system/project-folder.ts';
 
 const SHOP = 'primitive shop ocf:heartbeat:anything op monitor interval=2s\nlocation home shop 50: n1\n';

@@ -6,8 +6,8 @@ import { measureDowntime } from '../core/events/downtime.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeCost, sumDowntimes } from '../core/events/trouble.ts';
 import { nodeName } from '../core/model/names.ts';
-import { listEntries } from '../planning/history-entries.ts';
-import { findRouting } from '../planning/service-facts.ts';
+import { listEntries } from '../planning/history/history-entries.ts';
+import { findRouting } from '../planning/services/service-facts.ts';
 
 const STEP_MS = 100;
 const TOLERANCE_MS = 2000;

@@ -5,8 +5,8 @@ import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { EMPTY_RECORD, MAX_EVENTS, mergeEvents } from '../core/events/record.ts';
 import { heal } from '../core/healing/heal.ts';
 import { withAttribute } from '../core/xml/element.ts';
+import { hideSecretsAndDigests } from '../planning/base/secrets.ts';
 import { applyChange } from '../planning/change.ts';
-import { hideSecretsAndDigests } from '../planning/secrets.ts';
 
 const WEB = 'primitive web ocf:heartbeat:nginx params passwd=secret op monitor interval=10s';
 

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { RecordedCluster } from '../../test/support/clusters/recorded-cluster.ts';
 import { readJobStates } from '../core/cib/job-states.ts';
-import { listEntries } from '../planning/history-entries.ts';
+import { listEntries } from '../planning/history/history-entries.ts';
 import { readCib } from './steered-cluster.ts';
 
 const HOUR_MS = 3_600_000;

@@ -16,7 +16,7 @@ import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
-import { summarizeIncidents } from '../planning/incident-summaries.ts';
+import { summarizeIncidents } from '../planning/history/incident-summaries.ts';
 import { listOutages } from '../planning/procedures/census.ts';
 import { readCib } from './steered-cluster.ts';
 

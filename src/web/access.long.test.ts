@@ -7,7 +7,7 @@ import {
   startServer,
 } from '../../test/support/clusters/simulated-server.ts';
 import { formatRole, ROLE_NAMES, type RoleName } from '../core/crm-language/acl-roles.ts';
-import { VERBS } from '../planning/steps.ts';
+import { VERBS } from '../planning/base/steps.ts';
 
 const expires = '2100-01-01T00:00:00Z';
 const toCookie = ({ headers }: { readonly headers: Headers }) => ({

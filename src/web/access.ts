@@ -15,7 +15,7 @@ import { canWriteSection } from '../core/cib/access/write-access.ts';
 import { ROLES } from '../core/crm-language/acl-roles.ts';
 import type { User } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { hideSecretsAndDigests } from '../planning/secrets.ts';
+import { hideSecretsAndDigests } from '../planning/base/secrets.ts';
 import { type ClusterState, NO_CONNECTION } from './cluster.ts';
 import { ApiError } from './errors.ts';
 import { formatLogin } from './login.ts';

@@ -12,7 +12,7 @@ import { expectDefined } from '../core/base/assert.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { CibCopy } from '../planning/cib-copy.ts';
-import type { JournalEntry } from '../planning/history-entries.ts';
+import type { JournalEntry } from '../planning/history/history-entries.ts';
 import { readXml } from '../planning/planner.ts';
 
 const LOGIN = { Authorization: `Bearer ${KEY}` };

@@ -18,11 +18,11 @@ import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
+import { formatNames } from '../planning/base/names.ts';
+import { formatStep, type Step } from '../planning/base/steps.ts';
 import { type Change, createRequest } from '../planning/change.ts';
-import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
 import type { Finding } from '../planning/risks/finding.ts';
-import { formatStep, type Step } from '../planning/steps.ts';
 import {
   type Caller,
   findClientAddress,

@@ -1,7 +1,7 @@
 /** Metrics in the OpenMetrics format. Gauges are computed at each request; counters follow the history. */
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { getEnd } from '../core/rehearsal/timeline.ts';
-import type { JournalEntry } from '../planning/history-entries.ts';
+import type { JournalEntry } from '../planning/history/history-entries.ts';
 import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
 import { readLoopDelays } from './loop-delays.ts';
 import { METRICS, type MetricName } from './metric-definitions.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startServer } from '../../test/support/clusters/simulated-server.ts';
-import { isRelease, listDepartures } from '../planning/departures.ts';
+import { isRelease, listDepartures } from '../planning/history/departures.ts';
 
 test('the recorded history has the node that a service has left for a standby', async context => {
   const { call, settle } = await startServer(context);

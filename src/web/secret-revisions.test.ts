@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
+import { compareRevisions, readRevisions } from '../planning/base/secret-revisions.ts';
 import { readXml } from '../planning/planner.ts';
-import { compareRevisions, readRevisions } from '../planning/secret-revisions.ts';
 import { createToken } from './tokens.ts';
 
 const formatResource = (id: string, parameters: string): string =>

@@ -3,7 +3,7 @@
 import { createHmac } from 'node:crypto';
 import { memoize } from '../core/base/memoize.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { createRevisions } from '../planning/secret-revisions.ts';
+import { createRevisions } from '../planning/base/secret-revisions.ts';
 import type { Services } from './services.ts';
 
 const REVISION_LENGTH = 16;

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LEVELS, loadLevel, ROOT } from '../../src/crmsh/shell/levels.ts';
+import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../src/planning/base/steps.ts';
 import { RULES } from '../../src/planning/risks/finding.ts';
 import { FINDERS } from '../../src/planning/risks/harms.ts';
-import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../src/planning/steps.ts';
 import { API_PATH } from '../../src/web/api/route.ts';
 import { ScriptedCluster } from '../support/clusters/scripted-cluster.ts';
 import { startServer } from '../support/clusters/simulated-server.ts';

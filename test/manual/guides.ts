@@ -6,7 +6,7 @@ import { TERMINAL_RECIPES } from '../../src/core/crm-language/recipes/terminal-r
 import { fillScript } from '../../src/crmsh/commands/script.ts';
 import { adviseForUnit } from '../../src/planning/agents/advice.ts';
 import { formatText } from '../../src/planning/change.ts';
-import { applyFormEdit } from '../../src/planning/form-edits.ts';
+import { applyFormEdit } from '../../src/planning/edits/form-edits.ts';
 import { readFile, readPage } from './pages.ts';
 
 export const RECIPES = { ...TEMPLATES, ...TERMINAL_RECIPES };

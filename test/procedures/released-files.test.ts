@@ -12,8 +12,8 @@ import {
   selectHost,
 } from '../../src/crmsh/procedures/backup-file.ts';
 import { createWrite, formatText } from '../../src/planning/change.ts';
-import { createRestoredCib } from '../../src/planning/procedures/restore-steps.ts';
-import { readProgress, writeProgress } from '../../src/planning/procedures/roll-progress.ts';
+import { createRestoredCib } from '../../src/planning/procedures/restore/steps.ts';
+import { readProgress, writeProgress } from '../../src/planning/procedures/roll/progress.ts';
 import { ProcedureSite } from '../support/hosts/procedure-site.ts';
 
 const read = (name: string): string =>

@@ -4,7 +4,7 @@ import { testOmissions } from './omissions.ts';
 const OMISSIONS = [
   {
     title: 'a roll does not look again before a reboot',
-    file: 'planning/procedures/roll-steps.ts',
+    file: 'planning/procedures/roll/steps.ts',
     change: [/function requireEmptyHost.*/, '$& return undefined;'],
     run: ['roll', 'a healthy pair', /^the end of the standby at \d+ command a/],
     violation: /^rule 1: reboot of a in use/m,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadLevel } from '../../src/crmsh/shell/levels.ts';
-import { RESOURCE_VERBS } from '../../src/planning/steps.ts';
+import { RESOURCE_VERBS } from '../../src/planning/base/steps.ts';
 import { COLUMNS, nameCommand } from './columns.ts';
 
 /** The other levels act on hosts, on the history or on the text of the configuration. */

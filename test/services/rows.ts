@@ -8,7 +8,7 @@ import { listLeaves } from '../../src/core/health/copies.ts';
 import { getDisplayId } from '../../src/core/report/status/resource-properties.ts';
 import type { ResourceStatus } from '../../src/core/status/cluster-status.ts';
 import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts';
-import { describeTargetCluster } from '../../src/planning/recipe-cluster.ts';
+import { describeTargetCluster } from '../../src/planning/base/recipe-cluster.ts';
 import { createCib } from '../../src/playground/example.ts';
 import { createRequiredValues } from '../support/data/recipe-values.ts';
 

@@ -227,3 +227,16 @@ export const SHELL_FOLDERS: readonly string[] = [
   'commands',
   'shell',
 ];
+
+/** The folders of `planning`, lowest first. Each imports only those before it, and the files at the top. */
+export const PLANNING_FOLDERS: readonly string[] = [
+  'base',
+  'risks',
+  'agents',
+  'procedures',
+  'apply',
+  'services',
+  'history',
+  'edits',
+  'outcomes',
+];

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findFunctions } from './functions.ts';
-import { DAEMONS, LAYERS, PACKAGES, SCHEDULER_PARTS, SHELL_FOLDERS } from './layers.ts';
+import { DAEMONS, LAYERS, PACKAGES, PLANNING_FOLDERS, SCHEDULER_PARTS, SHELL_FOLDERS } from './layers.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const files = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
@@ -129,6 +129,22 @@ test('a folder of the shell imports only folders below it, but a command may run
         .filter(target => !(/shell\/(?:shell|levels)\.ts$/.test(target) && mayRunCommands(path)))
         .map(target => `${path} may not import ${target}`),
     );
+  assert.deepEqual(violations, []);
+});
+
+test('a folder of planning imports only folders below it', () => {
+  const folderOf = (path: string): string | undefined => /^planning\/([^/]+)\//.exec(path)?.[1];
+  const violations = sources.flatMap(({ path, text }) => {
+    const own = folderOf(path);
+    if (own === undefined) return [];
+    if (!PLANNING_FOLDERS.includes(own)) return [`${path} is in a folder without a rank`];
+
+    const higher = PLANNING_FOLDERS.slice(PLANNING_FOLDERS.indexOf(own) + 1);
+    return importsOf(text)
+      .map(target => join(dirname(path), target))
+      .filter(target => higher.includes(folderOf(target) ?? ''))
+      .map(target => `${path} may not import ${target}`);
+  });
   assert.deepEqual(violations, []);
 });
 

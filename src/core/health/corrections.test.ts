@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../../test/support/clusters/healing-cluster.ts';
 import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
-import { formatStep } from '../../planning/steps.ts';
+import { formatStep } from '../../planning/base/steps.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { toAcceptedNote } from './acceptance.ts';
 import { CORRECTION_VERBS, offerStep } from './corrections.ts';

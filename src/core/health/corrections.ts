@@ -2,7 +2,7 @@
 
 export const CORRECTION_VERBS = ['cleanup', 'retry', 'clear', 'fence'] as const;
 
-/** A `Step` of `planning/steps.ts`. */
+/** A `Step` of `planning/base/steps.ts`. */
 export interface CorrectionStep {
   readonly verb: (typeof CORRECTION_VERBS)[number];
   /** Id of the resource; for `fence`, name of the node. */

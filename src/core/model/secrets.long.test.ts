@@ -8,9 +8,9 @@ import { startServer } from '../../../test/support/clusters/simulated-server.ts'
 import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { maskFiles } from '../../../test/support/hosts/masked-report.ts';
 import { createSecretFilter } from '../../host/agents/secret-filter.ts';
+import { hideSecrets } from '../../planning/base/secrets.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
-import { hideSecrets } from '../../planning/secrets.ts';
 import { createCib } from '../../playground/example.ts';
 import { quote } from '../crm-language/words.ts';
 import { decodeEvents, encodeEvents } from '../messages/recorder.ts';

@@ -11,10 +11,10 @@ import {
 import { formatList } from '../../core/base/text.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
+import type { Step } from '../../planning/base/steps.ts';
 import { createEmptyPlan } from '../../planning/empty-plan.ts';
 import type { JudgedPlan, Plan } from '../../planning/plan.ts';
 import { type Finding, formatFinding, selectRefusals } from '../../planning/risks/finding.ts';
-import type { Step } from '../../planning/steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { RunCommand } from '../session/copy.ts';
 import type { Session } from '../session/session.ts';
@@ -145,7 +145,7 @@ export async function checkRefusals(
 async function judge(session: Session, { before, after, steps }: Change): Promise<JudgedPlan> {
   if (isExempt(session)) return { plan: createEmptyPlan(before), findings: [] };
 
-  const { findSideEffects } = await import('../../planning/side-effects.ts');
+  const { findSideEffects } = await import('../../planning/outcomes/side-effects.ts');
   return findSideEffects({ cib: before, ...hostTime() }, after, { steps });
 }
 

@@ -1,5 +1,5 @@
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { listClientServices } from '../../planning/service-list.ts';
+import { listClientServices } from '../../planning/services/service-list.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 

@@ -4,7 +4,7 @@ import type { ChangeRefusal, ChangeReply } from '../../client/stop-before-deleti
 import { applyPatchset } from '../../core/cib/patchset/apply.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import { listNewPings } from '../../planning/new-pings.ts';
+import { listNewPings } from '../../planning/outcomes/new-pings.ts';
 import type { Session } from '../session/session.ts';
 import type { AdmittedChange } from './admit.ts';
 
@@ -29,7 +29,7 @@ export async function sendChange(
     report(await checkConfirmation(session, admitted, await session.requestUnjudged(write)));
   if (session.usesCibFile || sectionOf(before, 'resources') === sectionOf(after, 'resources'))
     return sendAtOnce();
-  const { listDeletedResources, planStops } = await import('../../planning/deletion-stops.ts');
+  const { listDeletedResources, planStops } = await import('../../planning/base/deletion-stops.ts');
   const addsPing = listNewPings(sectionOf(before, 'resources'), sectionOf(after, 'resources')).length > 0;
   const needsSteps = addsPing || listDeletedResources({ before, after }).length > 0;
   if (write.kind !== 'cib' || !needsSteps) return sendAtOnce();

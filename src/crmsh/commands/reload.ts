@@ -3,7 +3,7 @@
 import { createFailureDeletion, createFailureWrite } from '../../core/cib/reload-failures.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { listActiveUnits } from '../../planning/active-units.ts';
+import { listActiveUnits } from '../../planning/services/active-units.ts';
 import { hostTime } from '../../system/clock.ts';
 import { CANNOT_RELOAD, RELOAD_REJECTED } from '../../system/reload-unit.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';

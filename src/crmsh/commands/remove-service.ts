@@ -2,7 +2,7 @@
 
 import { formatList } from '../../core/base/text.ts';
 import { createWrite } from '../../planning/change.ts';
-import { planRemoval } from '../../planning/service-removal.ts';
+import { planRemoval } from '../../planning/edits/service-removal.ts';
 import { hostTime } from '../../system/clock.ts';
 import { admitChange, confirmOnTerminal } from '../cib/admit.ts';
 import { sendChange } from '../cib/stop-before-delete.ts';

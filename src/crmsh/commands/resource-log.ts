@@ -7,7 +7,7 @@ import { nodeName, resourceId } from '../../core/model/names.ts';
 import { describeEmptyLog, describeLog } from '../../core/report/log-text.ts';
 import { formatDateTime } from '../../core/report/status/operation-text.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { chooseLogPlace } from '../../planning/resource-log.ts';
+import { chooseLogPlace } from '../../planning/services/resource-log.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 

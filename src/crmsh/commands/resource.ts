@@ -20,7 +20,7 @@ import {
   type Step,
   VERB_ATTRIBUTES,
   type Verb,
-} from '../../planning/steps.ts';
+} from '../../planning/base/steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
@@ -50,7 +50,7 @@ const createMetaCommand = (verb: AttributeVerb, effect: Effect, summary: string)
 });
 
 async function resolveNames(cib: XmlElement, ids: readonly string[], verb: Verb): Promise<readonly Step[]> {
-  const { findServiceSteps } = await import('../../planning/service-steps.ts');
+  const { findServiceSteps } = await import('../../planning/base/service-steps.ts');
   return ids.flatMap(subject => findServiceSteps({ cib, ...hostTime() }, { verb, subject }));
 }
 

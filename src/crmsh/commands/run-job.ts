@@ -6,7 +6,7 @@ import { nodeName, resourceId } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { findJobState, type TimerJob } from '../../core/status/jobs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { findJobToRun, RESULT_WORDS } from '../../planning/jobs.ts';
+import { findJobToRun, RESULT_WORDS } from '../../planning/services/jobs.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 

@@ -1,7 +1,7 @@
 /** `crm service scale`. */
 
 import { isExpectedFailure } from '../../core/base/failure.ts';
-import { planScaling } from '../../planning/scaling.ts';
+import { planScaling } from '../../planning/edits/scaling.ts';
 import { hostTime } from '../../system/clock.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import type { Session } from '../session/session.ts';

@@ -47,7 +47,7 @@ export async function readTargetCluster(session: Session): Promise<TargetCluster
   const cib = session.draft?.cib ?? (reply.ok ? reply.output : undefined);
   if (cib === undefined) return undefined;
 
-  const { describeTargetCluster } = await import('../../planning/recipe-cluster.ts');
+  const { describeTargetCluster } = await import('../../planning/base/recipe-cluster.ts');
   const { readClusterStatus } = await import('../../core/status/read-cluster-status.ts');
   return describeTargetCluster(readClusterStatus({ cib, ...hostTime() }));
 }

@@ -1,8 +1,8 @@
 /** Runs `crm_resource`, which acts on one resource, for each part that a command of the shell means. */
 
 import type { XmlElement } from '../../core/xml/element.ts';
-import { findServiceSteps } from '../../planning/service-steps.ts';
-import type { Step } from '../../planning/steps.ts';
+import { findServiceSteps } from '../../planning/base/service-steps.ts';
+import type { Step } from '../../planning/base/steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { runChange, runTool } from '../cib/tool.ts';
@@ -33,7 +33,8 @@ export async function runForService(
   const isWatched =
     step.verb === 'move' &&
     input !== undefined &&
-    (await import('../../planning/watched-moves.ts')).listWatchedAttributes(input, first).length > 0;
+    (await import('../../planning/procedures/watched-moves.ts')).listWatchedAttributes(input, first).length >
+      0;
   const ok =
     ids.length > 1 || isWatched
       ? await changeAtOnce(session, ids, call)
@@ -63,6 +64,6 @@ async function changeAtOnce(
 }
 
 async function addWatches(changed: XmlElement, ids: readonly string[]): Promise<XmlElement> {
-  const { yieldMoveToWatches } = await import('../../planning/watched-moves.ts');
+  const { yieldMoveToWatches } = await import('../../planning/procedures/watched-moves.ts');
   return ids.reduce((cib, id) => yieldMoveToWatches({ cib, ...hostTime() }, id), changed);
 }

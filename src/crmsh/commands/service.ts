@@ -1,8 +1,8 @@
 /** The level `service`, whose commands act on all parts of a service: see `core/cib/service-parts.ts`. */
 
 import { schedule } from '../../core/scheduler/schedule.ts';
-import { findPlaces } from '../../planning/places.ts';
-import { formatServiceLines, summarizeServices } from '../../planning/service-list.ts';
+import { findPlaces } from '../../planning/base/places.ts';
+import { formatServiceLines, summarizeServices } from '../../planning/services/service-list.ts';
 import { hostTime } from '../../system/clock.ts';
 import { completeService } from '../cib/complete-service.ts';
 import type { Level } from '../session/command.ts';

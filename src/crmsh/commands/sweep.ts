@@ -6,7 +6,7 @@ import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import { nameCasualty } from '../../core/rehearsal/casualties.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { assumeStarted, hasNodeStates } from '../../planning/paper-start.ts';
+import { assumeStarted, hasNodeStates } from '../../planning/base/paper-start.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { killAt } from '../../../test/support/clusters/procedure-fixture.ts';
 import { DeploySite } from '../../../test/support/hosts/deploy-site.ts';
+import { planRemoval } from '../../planning/edits/service-removal.ts';
 import { createPlan } from '../../planning/plan.ts';
 import { listRefusals } from '../../planning/risks/risk.ts';
-import { planRemoval } from '../../planning/service-removal.ts';
 
 const deploy = (site: DeploySite, release: string, options = '') =>
   site.crm(`service deploy shop "install ${release}" ${options}`);

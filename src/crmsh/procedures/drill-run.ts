@@ -1,4 +1,4 @@
-/** Observes the facts of a drill, and performs its actions. `planning/procedures/drill-steps.ts` decides. */
+/** Observes the facts of a drill, and performs its actions. `planning/procedures/drill/steps.ts` decides. */
 import {
   createMoveSteps,
   type Downtime,
@@ -23,14 +23,14 @@ import {
   formatPhases,
   listUnmovedServices,
   measurePhases,
-} from '../../planning/procedures/drill.ts';
+} from '../../planning/procedures/drill/drill.ts';
 import {
   type DrillAction,
   type DrillFacts,
   type DrillGoal,
   decideDrill,
   giveDrillBack,
-} from '../../planning/procedures/drill-steps.ts';
+} from '../../planning/procedures/drill/steps.ts';
 import { listAddressesOn, type ReachablePorts } from '../../planning/procedures/reachability.ts';
 import type { SwitchoverRequest } from '../../planning/procedures/stage.ts';
 import { reportResult, toActionResult } from '../cib/client.ts';

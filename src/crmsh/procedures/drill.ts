@@ -10,7 +10,12 @@ import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { DAEMONS, type DrillRequest, describeFault, planDrill } from '../../planning/procedures/drill.ts';
+import {
+  DAEMONS,
+  type DrillRequest,
+  describeFault,
+  planDrill,
+} from '../../planning/procedures/drill/drill.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import {

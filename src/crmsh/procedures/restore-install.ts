@@ -6,7 +6,7 @@ import { readSbdSettings } from '../../core/model/sbd-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { getWatchdog } from '../../observation/settings-file.ts';
 import { OK } from '../../planning/procedures/decision.ts';
-import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
+import { RESTORE_ADVICE } from '../../planning/procedures/restore/steps.ts';
 import {
   decideInstallation,
   type InstallAction,

@@ -3,7 +3,7 @@
 import { findValue, parseDocument } from '../../core/corosync/document.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { restoreConfiguration } from '../../planning/procedures/restore.ts';
+import { restoreConfiguration } from '../../planning/procedures/restore/restore.ts';
 import { admitChange } from '../cib/admit.ts';
 import { runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';

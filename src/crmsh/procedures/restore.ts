@@ -13,10 +13,10 @@ import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { formatNames } from '../../planning/base/names.ts';
 import { createWrite } from '../../planning/change.ts';
-import { formatNames } from '../../planning/names.ts';
 import { judgePlan } from '../../planning/plan.ts';
-import { hasResources } from '../../planning/procedures/restore.ts';
+import { hasResources } from '../../planning/procedures/restore/restore.ts';
 import {
   createRestoredCib,
   decideRestore,
@@ -24,7 +24,7 @@ import {
   RESTORE_ADVICE,
   type RestoreAction,
   type RestoreGoal,
-} from '../../planning/procedures/restore-steps.ts';
+} from '../../planning/procedures/restore/steps.ts';
 import type { Cause } from '../../planning/risks/finding.ts';
 import { readInputFile } from '../../system/input-file.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';

@@ -1,4 +1,4 @@
-/** Observes the facts of a roll, and performs its actions. `planning/procedures/roll-steps.ts` decides. */
+/** Observes the facts of a roll, and performs its actions. `planning/procedures/roll/steps.ts` decides. */
 
 import { createMoveSteps, type ProcedureClient, performWrite } from '../../client/procedure.ts';
 import { type RunResult, runSteps } from '../../client/procedure-runner.ts';
@@ -6,7 +6,7 @@ import { unreachable } from '../../core/base/assert.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { type ActionResult, OK, type Past } from '../../planning/procedures/decision.ts';
 import { formatRunner } from '../../planning/procedures/progress-set.ts';
-import { readProgress } from '../../planning/procedures/roll-progress.ts';
+import { readProgress } from '../../planning/procedures/roll/progress.ts';
 import {
   decideRoll,
   giveRollBack,
@@ -15,7 +15,7 @@ import {
   type RollFacts,
   type RollGoal,
   type RollOptions,
-} from '../../planning/procedures/roll-steps.ts';
+} from '../../planning/procedures/roll/steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
 import { isWatchActivity, MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
 import { toActionResult } from '../cib/client.ts';

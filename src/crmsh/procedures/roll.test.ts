@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import { writeProgress } from '../../planning/procedures/roll-progress.ts';
+import { writeProgress } from '../../planning/procedures/roll/progress.ts';
 import { readCib } from '../../sim/steered-cluster.ts';
 
 test('a roll does not begin while a service is down', async () => {

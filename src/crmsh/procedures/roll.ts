@@ -26,13 +26,6 @@ import { isAwaitedSlot, requireAdmission } from '../../planning/procedures/move-
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import { formatRunner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import {
-  listObstacles,
-  orderNodes,
-  planRoll,
-  type RollPlan,
-  releaseHolds,
-} from '../../planning/procedures/roll.ts';
-import {
   describePartialChange,
   findPartlyChangedNode,
   listChangedNodes,
@@ -40,9 +33,16 @@ import {
   type Progress,
   readProgress,
   writeProgress,
-} from '../../planning/procedures/roll-progress.ts';
-import { beginRollAgain } from '../../planning/procedures/roll-restart.ts';
-import type { RollGoal } from '../../planning/procedures/roll-steps.ts';
+} from '../../planning/procedures/roll/progress.ts';
+import { beginRollAgain } from '../../planning/procedures/roll/restart.ts';
+import {
+  listObstacles,
+  orderNodes,
+  planRoll,
+  type RollPlan,
+  releaseHolds,
+} from '../../planning/procedures/roll/roll.ts';
+import type { RollGoal } from '../../planning/procedures/roll/steps.ts';
 import { ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
 import {
   MAY_STOP_OPTION,

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { isBackupFile, LIVE_FILE } from '../../core/cib/files/store.ts';
 import { versionOf } from '../../core/cib/version.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
+import type { Difference } from '../../planning/base/statements.ts';
 import { listExactDifferences, type RecordedChange } from '../../planning/procedures/undo.ts';
-import type { Difference } from '../../planning/statements.ts';
 import { readXmlFile } from '../../system/input-file.ts';
 import type { Session } from '../session/session.ts';
 

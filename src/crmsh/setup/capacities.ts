@@ -4,7 +4,7 @@ import { readNodeChecks } from '../../core/cib/node-checks.ts';
 import { MEMORY } from '../../core/health/capacities.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { listNodesWithoutCapacity, planCapacities } from '../../planning/capacities.ts';
+import { listNodesWithoutCapacity, planCapacities } from '../../planning/edits/capacities.ts';
 import { hostTime } from '../../system/clock.ts';
 import { confirmOnTerminal } from '../cib/admit.ts';
 import { changeConfiguration } from '../cib/commit.ts';

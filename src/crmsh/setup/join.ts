@@ -18,7 +18,7 @@ import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { countsMemory } from '../../core/health/capacities.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { type InterfaceAddress, isInNetwork } from '../../observation/addresses.ts';
-import { listNodesWithoutCapacity } from '../../planning/capacities.ts';
+import { listNodesWithoutCapacity } from '../../planning/edits/capacities.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
 import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import {

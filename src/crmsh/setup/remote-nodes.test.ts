@@ -8,6 +8,7 @@ import { isExpectedFailure } from '../../core/base/failure.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { compareTexts } from '../../planning/base/statements.ts';
 import { formatText } from '../../planning/change.ts';
 import {
   addRemoteNode,
@@ -15,7 +16,6 @@ import {
   disconnect,
   findRemoteNode,
 } from '../../planning/procedures/setup/remote-configuration.ts';
-import { compareTexts } from '../../planning/statements.ts';
 import { createCib } from '../../playground/example.ts';
 import { shareKey } from './remote-key.ts';
 

@@ -11,9 +11,9 @@ import { diffLines } from 'diff';
 import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from 'react';
 import type { Agent } from '../../core/api/inventory.ts';
 import { beginsComment } from '../../core/crm-language/parse/continued-lines.ts';
+import { splitStatements } from '../../planning/base/statements.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import type { Plan } from '../../planning/plan.ts';
-import { splitStatements } from '../../planning/statements.ts';
 import { backend } from '../data/live.ts';
 import { CLAUSES, KEYWORDS, listCandidates } from '../draft/forms/completion.ts';
 

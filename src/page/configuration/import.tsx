@@ -1,8 +1,8 @@
 /** A file becomes a draft. It deletes objects only if the user chooses that. */
 import { type ReactNode, useState } from 'react';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
-import type { Mask } from '../../planning/import-masks.ts';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
+import type { Mask } from '../../planning/edits/import-masks.ts';
 import { showEdit } from '../data/draft.ts';
 import { backend } from '../data/live.ts';
 import { usePlanner, useSnapshot } from '../data/queries.ts';

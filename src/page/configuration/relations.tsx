@@ -1,6 +1,6 @@
 /** Forms for the usual constraints and clones. */
 import { type ReactNode, useState } from 'react';
-import { splitStatements } from '../../planning/statements.ts';
+import { splitStatements } from '../../planning/base/statements.ts';
 import { showEdit } from '../data/draft.ts';
 import { useSnapshot } from '../data/queries.ts';
 import { GroupDialog } from '../draft/forms/group.tsx';

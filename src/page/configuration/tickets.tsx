@@ -1,7 +1,7 @@
 /** The tickets of this site, with the resources that need them. */
 
 import type { ReactNode } from 'react';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
 import { usePlanner } from '../data/queries.ts';
 import { StepButton } from '../overview/actions.tsx';
 import { Empty, Pending, State, Table } from '../parts/controls.tsx';

@@ -1,17 +1,18 @@
 /** The draft: the one document that buttons, forms, remedies and the editor change. It survives a reload of the page. */
-import type { ChangeProblem } from '../../planning/change.ts';
-import type { Conflict } from '../../planning/draft-merge.ts';
-import type { JournalEntry } from '../../planning/history-entries.ts';
-import type { Plan } from '../../planning/plan.ts';
-import type { Argument, Result } from '../../planning/planner.ts';
-import { compareRevisions, type SecretRevision } from '../../planning/secret-revisions.ts';
+
+import { compareRevisions, type SecretRevision } from '../../planning/base/secret-revisions.ts';
 import {
   applyDifferences,
   compareTexts,
   type Difference,
   type DraftText,
-} from '../../planning/statements.ts';
-import { formatStep, isRequest, type Step } from '../../planning/steps.ts';
+} from '../../planning/base/statements.ts';
+import { formatStep, isRequest, type Step } from '../../planning/base/steps.ts';
+import type { ChangeProblem } from '../../planning/change.ts';
+import type { Conflict } from '../../planning/edits/draft-merge.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
+import type { Plan } from '../../planning/plan.ts';
+import type { Argument, Result } from '../../planning/planner.ts';
 import { backend, showFailure } from './live.ts';
 import { select } from './selection.ts';
 import { Store } from './store.ts';

@@ -1,6 +1,6 @@
 /** Hooks that request data, and request it again when the cluster changes. */
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
-import type { JournalEntry } from '../../planning/history-entries.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
 import type { Argument, Kind, Result } from '../../planning/planner.ts';
 import { type Snapshot, takeSnapshot } from './draft.ts';
 import { backend, type RequestOptions, useConfigurationVersion, useLive } from './live.ts';

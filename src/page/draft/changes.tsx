@@ -2,10 +2,10 @@
 
 import { type ReactNode, useState } from 'react';
 import { lookUp } from '../../core/base/table.ts';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
+import { applyDifferences, type Difference } from '../../planning/base/statements.ts';
+import { formatStep } from '../../planning/base/steps.ts';
 import type { Plan } from '../../planning/plan.ts';
-import { applyDifferences, type Difference } from '../../planning/statements.ts';
-import { formatStep } from '../../planning/steps.ts';
 import { type Draft, decideConflict, draftStore, includePostponed, reverse } from '../data/draft.ts';
 import { showFailure } from '../data/live.ts';
 import { usePlanner, useSeries } from '../data/queries.ts';

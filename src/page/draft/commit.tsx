@@ -1,10 +1,10 @@
 /** The commit of the draft. */
 
 import { type ReactNode, useState } from 'react';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
+import type { Difference } from '../../planning/base/statements.ts';
+import { formatStep } from '../../planning/base/steps.ts';
 import type { Plan } from '../../planning/plan.ts';
-import type { Difference } from '../../planning/statements.ts';
-import { formatStep } from '../../planning/steps.ts';
 import { commitDraft, type Draft, draftStore } from '../data/draft.ts';
 import { backend, showFailure } from '../data/live.ts';
 import { Button, type PageProps, saveFile } from '../parts/controls.tsx';

@@ -2,8 +2,8 @@
 
 import type { ReactNode } from 'react';
 import { isChanging } from '../../core/rehearsal/timeline.ts';
-import { describeCommitResult } from '../../planning/commit-result.ts';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
+import { describeCommitResult } from '../../planning/outcomes/commit-result.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';

@@ -1,10 +1,10 @@
 /** A changed configuration, with everything that it causes, before it is committed. */
 
 import { type ReactNode, useMemo, useState } from 'react';
+import { compareTexts } from '../../planning/base/statements.ts';
 import type { Change } from '../../planning/change.ts';
+import { addLines } from '../../planning/edits/problem-lines.ts';
 import type { Plan } from '../../planning/plan.ts';
-import { addLines } from '../../planning/problem-lines.ts';
-import { compareTexts } from '../../planning/statements.ts';
 import { commitStore, createDraft, type Draft, draftStore } from '../data/draft.ts';
 import { type Reply, usePlanner, useRequest, useSeries, useSettled } from '../data/queries.ts';
 import { useStore } from '../data/store.ts';

@@ -10,8 +10,8 @@ import {
   type TimedAction,
   toMeasuredTimes,
 } from '../../core/rehearsal/timeline.ts';
+import { formatNames } from '../../planning/base/names.ts';
 import type { Change, ChangeProblem } from '../../planning/change.ts';
-import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { backend, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';

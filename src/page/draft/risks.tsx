@@ -1,7 +1,7 @@
 /** The risks of the draft. They stand above everything else. */
 
 import type { ReactNode } from 'react';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { isReleasedBy, listRefusals } from '../../planning/risks/risk.ts';
 import type { Draft } from '../data/draft.ts';

@@ -1,10 +1,10 @@
 /** The reverse of a change, and the return of the services that it has moved. */
 import type { ReactNode } from 'react';
-import { getDifferenceAbility } from '../../planning/abilities.ts';
+import type { Difference } from '../../planning/base/statements.ts';
+import type { Step } from '../../planning/base/steps.ts';
 import type { Change } from '../../planning/change.ts';
-import { isRelease, listDepartures } from '../../planning/departures.ts';
-import type { Difference } from '../../planning/statements.ts';
-import type { Step } from '../../planning/steps.ts';
+import { getDifferenceAbility } from '../../planning/edits/abilities.ts';
+import { isRelease, listDepartures } from '../../planning/history/departures.ts';
 import { editDraft, propose } from '../data/draft.ts';
 import { showFailure, useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';

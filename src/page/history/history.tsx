@@ -1,8 +1,8 @@
 /** The incidents with their durations and reasons: the scheduler computes each transition again. */
 import { type ReactNode, useState } from 'react';
 import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
-import type { JournalEntry } from '../../planning/history-entries.ts';
-import type { IncidentSummary } from '../../planning/incident-summaries.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
+import type { IncidentSummary } from '../../planning/history/incident-summaries.ts';
 import type { Result } from '../../planning/planner.ts';
 import { useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';

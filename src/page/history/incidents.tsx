@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { formatPrecision } from '../../core/events/sentences.ts';
-import type { IncidentSummary } from '../../planning/incident-summaries.ts';
+import type { IncidentSummary } from '../../planning/history/incident-summaries.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { Empty, Sheet, State } from '../parts/controls.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';

@@ -3,8 +3,14 @@
 import type { ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import { getStepAbility } from '../../planning/abilities.ts';
-import { DEFAULT_LIFETIME_MS, formatStep, isTicketVerb, type Step, type Verb } from '../../planning/steps.ts';
+import {
+  DEFAULT_LIFETIME_MS,
+  formatStep,
+  isTicketVerb,
+  type Step,
+  type Verb,
+} from '../../planning/base/steps.ts';
+import { getStepAbility } from '../../planning/edits/abilities.ts';
 import { propose, showEdit } from '../data/draft.ts';
 import { backend, live, NoAnswerError, notice, useLive } from '../data/live.ts';
 import { usePlanner, useSnapshot } from '../data/queries.ts';

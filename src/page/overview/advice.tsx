@@ -1,6 +1,6 @@
 import { Fragment, type ReactNode } from 'react';
 import type { Ability } from '../../core/api/inventory.ts';
-import { getStepAbility } from '../../planning/abilities.ts';
+import { getStepAbility } from '../../planning/edits/abilities.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { MaintenanceDialog } from '../draft/forms/settings.tsx';

@@ -13,7 +13,7 @@ import {
 } from '../../core/health/summary.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { sortByRelevance } from '../../core/report/explanation/relevance.ts';
-import { getStepAbility } from '../../planning/abilities.ts';
+import { getStepAbility } from '../../planning/edits/abilities.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';

@@ -2,8 +2,8 @@
 
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import type { JournalEntry } from '../../planning/history-entries.ts';
-import { getOutcomeTime, sortByOutcome } from '../../planning/outcome-times.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
+import { getOutcomeTime, sortByOutcome } from '../../planning/history/outcome-times.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';
 import { select } from '../data/selection.ts';

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import type { JournalEntry } from '../../planning/history-entries.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
 import { UndoButton } from '../draft/undo.tsx';
 import { Link } from '../parts/controls.tsx';

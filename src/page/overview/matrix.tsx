@@ -13,7 +13,7 @@ import {
 } from 'react';
 import type { NodeSummary, Overview } from '../../core/health/overview.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import type { Places } from '../../planning/places.ts';
+import type { Places } from '../../planning/base/places.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, type EmptyCell, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';

@@ -3,7 +3,7 @@
  * button. It changes only how a text is shown.
  */
 
-import { parseStep, type Step } from '../../planning/steps.ts';
+import { parseStep, type Step } from '../../planning/base/steps.ts';
 
 export type Action =
   | { readonly kind: 'step'; readonly step: Step }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listEntries } from '../../planning/history-entries.ts';
+import { listEntries } from '../../planning/history/history-entries.ts';
 import { formatTally } from './tally.ts';
 
 const tally = (...events: readonly object[]): string =>

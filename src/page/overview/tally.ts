@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../planning/history-entries.ts';
+import type { JournalEntry } from '../../planning/history/history-entries.ts';
 
 type Counted = Pick<JournalEntry, 'kind' | 'outcome' | 'subjects'>;
 

@@ -3,7 +3,7 @@
 import { diffArrays } from 'diff';
 import type { ReactNode } from 'react';
 import { hideForDisplay } from '../../core/model/secrets.ts';
-import type { Difference } from '../../planning/statements.ts';
+import type { Difference } from '../../planning/base/statements.ts';
 
 /** Hides a password that the user has just entered. The view Text of the draft has it. */
 const toLines = (text: string): string[] =>

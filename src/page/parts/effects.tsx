@@ -6,7 +6,7 @@ import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
 import { describeFencingReason } from '../../core/report/simulation/fencing-reasons.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
-import { formatNames } from '../../planning/names.ts';
+import { formatNames } from '../../planning/base/names.ts';
 import { live } from '../data/live.ts';
 import { State } from './controls.tsx';
 import { StateSymbol } from './symbols.tsx';

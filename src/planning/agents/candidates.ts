@@ -21,8 +21,8 @@ import { readParameters } from '../../core/status/configuration/attribute-sets.t
 import { isTimer } from '../../core/status/jobs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { readChangedStatus, readPresentStatus } from '../base/statuses.ts';
 import { listRivalDisks, readDisk } from '../risks/taken-disks.ts';
-import { readChangedStatus, readPresentStatus } from '../statuses.ts';
 import { describeLayout } from './layout.ts';
 
 export interface Inspection extends Job {

@@ -4,7 +4,7 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { readPresentStatus } from '../statuses.ts';
+import { readPresentStatus } from '../base/statuses.ts';
 import { type FirstStart, findFirstStarts } from './first-start.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
 

@@ -20,7 +20,7 @@ import { isStorage } from '../../core/scheduler/explain/data-risks.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
-import { hasNodeStates } from '../paper-start.ts';
+import { hasNodeStates } from '../base/paper-start.ts';
 import type { Primitive } from './primitives.ts';
 
 export interface FirstStart {

@@ -15,7 +15,7 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { readChangedStatus, readPresentStatus } from '../statuses.ts';
+import { readChangedStatus, readPresentStatus } from '../base/statuses.ts';
 import { type ChangedPrimitive, hasOtherCall } from './changed-primitives.ts';
 import { type HostService, listDiskFolders, listHostServices } from './host-services.ts';
 import { formatAgent } from './metadata-checks.ts';

@@ -24,7 +24,7 @@ import { listReferences } from '../../core/crm-language/references.ts';
 import { countsMemory } from '../../core/health/capacities.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, idOf, type XmlElement } from '../../core/xml/element.ts';
-import { describeTargetCluster } from '../recipe-cluster.ts';
+import { describeTargetCluster } from '../base/recipe-cluster.ts';
 import { createStatementExcess, MAX_FILE_STATEMENTS } from './file-size.ts';
 import type { ReplacedObject } from './lost-values.ts';
 import {

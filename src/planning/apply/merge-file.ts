@@ -25,8 +25,8 @@ import { mapElements } from '../../core/crm-language/references.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { isEqualTree, reuseEqualBranches } from '../../core/xml/edit.ts';
 import { attribute, idOf, withAttribute, type XmlElement } from '../../core/xml/element.ts';
+import { hideSecrets } from '../base/secrets.ts';
 import type { ChangeProblem } from '../change.ts';
-import { hideSecrets } from '../secrets.ts';
 import { restoreIntervals } from './intervals.ts';
 import { type MergeRules, mergeObject } from './merge-object.ts';
 import {

@@ -15,10 +15,10 @@ import { isConstraint, isResource, listObjects } from '../../core/crm-language/o
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { SchemaValidator } from '../../system/schema/schema-validator.ts';
+import { listChangedObjects } from '../base/intents.ts';
+import { splitStatements } from '../base/statements.ts';
 import { applyChange, getConfiguration } from '../change.ts';
-import { listChangedObjects } from '../intents.ts';
 import { readXml } from '../planner.ts';
-import { splitStatements } from '../statements.ts';
 import { planApplication } from './application.ts';
 import { exportFile, mergeFile } from './merge-file.ts';
 

@@ -25,8 +25,8 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
+import { hasNodeStates } from '../base/paper-start.ts';
 import { type ChangeProblem, describeSyntaxProblem, getConfiguration, withConfiguration } from '../change.ts';
-import { hasNodeStates } from '../paper-start.ts';
 import { isTemporaryObject } from '../procedures/holds.ts';
 import { type ExpandedFile, expandRecipes } from './expand-recipes.ts';
 import { checkStatementCount, findSizeProblem } from './file-size.ts';

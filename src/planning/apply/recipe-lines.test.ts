@@ -9,7 +9,7 @@ import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { formatText } from '../change.ts';
-import { planRemoval } from '../service-removal.ts';
+import { planRemoval } from '../edits/service-removal.ts';
 import { mergeFile } from './merge-file.ts';
 import { readApplyRecord, readRecipeRecord, withApplyRecord } from './record.ts';
 

@@ -7,7 +7,7 @@ import type { ObjectTable } from '../../core/crm-language/object-table.ts';
 import { quoteIfNeeded } from '../../core/crm-language/words.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
-import { splitStatements } from '../statements.ts';
+import { splitStatements } from '../base/statements.ts';
 
 const TIMEOUT = /\bop (start|stop) timeout=(\w+)/g;
 

@@ -15,8 +15,8 @@ import { isChanging, listPlannedActions } from '../../core/rehearsal/timeline.ts
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
+import { listDeletedResources, selectActive } from '../base/deletion-stops.ts';
 import { getConfiguration, withConfiguration } from '../change.ts';
-import { listDeletedResources, selectActive } from '../deletion-stops.ts';
 import { type Write, writeChange } from './aftermath.ts';
 import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
 import { describeActivity } from './outlook.ts';

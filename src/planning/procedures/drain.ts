@@ -11,8 +11,8 @@ import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { formatNames } from '../names.ts';
-import { findPlaces } from '../places.ts';
+import { formatNames } from '../base/names.ts';
+import { findPlaces } from '../base/places.ts';
 import { shouldRun } from './census.ts';
 import {
   findReplicaProblem,

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createDatabase } from '../../../test/support/clusters/paper-database.ts';
 import type { HeldSlot } from '../../core/postgresql/logical-slots.ts';
-import { planDrill } from './drill.ts';
+import { planDrill } from './drill/drill.ts';
 import { selectLosses } from './move-findings.ts';
 import { decideMove, planProcedure } from './procedure.ts';
-import { planRoll } from './roll.ts';
+import { planRoll } from './roll/roll.ts';
 import { createSlotRenewal } from './slot-renewal.ts';
 import type { ProcedureRequest } from './stage.ts';
 

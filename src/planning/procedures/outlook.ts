@@ -12,7 +12,7 @@ import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, FailedOperation } from '../../core/status/cluster-status.ts';
 import { isConfined } from '../../core/status/fenced-failures.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
-import { formatNames } from '../names.ts';
+import { formatNames } from '../base/names.ts';
 import { listServices, type Service } from './copies.ts';
 import { type Scope, WHOLE_CLUSTER } from './scope.ts';
 import { identifyNotServing } from './serving.ts';

@@ -5,7 +5,7 @@ import { load } from '../../../test/support/clusters/paper-cluster.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { beginProcedure } from './procedure.ts';
-import { listObstacles } from './roll.ts';
+import { listObstacles } from './roll/roll.ts';
 import { beginSwitchover } from './switchover.ts';
 
 const SWITCHOVER = { kind: 'switchover', resource: 'web', node: 'a' } as const;

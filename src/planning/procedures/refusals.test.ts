@@ -7,10 +7,10 @@ import { Draft } from '../../core/crm-language/draft.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { findReplicaProblem } from './copies.ts';
 import { checkStandby } from './drain.ts';
-import { planDrill } from './drill.ts';
+import { planDrill } from './drill/drill.ts';
 import { findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { planProcedure } from './procedure.ts';
-import { listObstacles } from './roll.ts';
+import { listObstacles } from './roll/roll.ts';
 
 const IDLE = new ProcedureSite(3).readStatus();
 const SERVICE = { kind: 'service', subject: 'web', node: undefined };

@@ -1,7 +1,7 @@
 /** The effect of the URL checks on a procedure. A service that no executor checks is judged by its monitor alone. */
 import { type CheckedCopy, describeNotServing, listCheckedCopies } from '../../core/health/serving.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
-import { formatNames } from '../names.ts';
+import { formatNames } from '../base/names.ts';
 import { type Decision, stop, waitFor } from './decision.ts';
 
 /** The name of a node, or of the node that runs a guest. */

@@ -8,11 +8,10 @@ import { hasPart } from '../../core/report/status/resource-properties.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
-import { findPlaces } from '../places.ts';
+import { findPlaces } from '../base/places.ts';
+import { findServiceSteps } from '../base/service-steps.ts';
+import { findUnreadyPlaces } from '../base/unready-places.ts';
 import { listStrayCopies } from '../risks/stray-copies.ts';
-import { findServiceSteps } from '../service-steps.ts';
-import { findUnreadyPlaces } from '../unready-places.ts';
-import { yieldMoveToWatches } from '../watched-moves.ts';
 import {
   findReplicaProblem,
   findService,
@@ -25,6 +24,7 @@ import {
 import { createBan, createPreference, listLocations, readPreferredNode, replaceLocations } from './holds.ts';
 import { findNodeOf, findReason, lookAhead } from './outlook.ts';
 import { applyStage, type Beginning, isHoldOf, type Stage, type SwitchoverRequest } from './stage.ts';
+import { yieldMoveToWatches } from './watched-moves.ts';
 
 interface Situation {
   readonly input: ScheduleInput;

@@ -23,11 +23,11 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { listChangedObjects } from '../intents.ts';
-import { formatNames } from '../names.ts';
+import { listChangedObjects } from '../base/intents.ts';
+import { formatNames } from '../base/names.ts';
+import { hideSecrets } from '../base/secrets.ts';
+import type { Difference } from '../base/statements.ts';
 import { keepTokens } from '../risks/access.ts';
-import { hideSecrets } from '../secrets.ts';
-import type { Difference } from '../statements.ts';
 import { isTemporaryObject } from './holds.ts';
 import { isSameElement, revertElement } from './merge.ts';
 

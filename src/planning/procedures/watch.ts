@@ -16,7 +16,7 @@ import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { getPlaceId } from '../../core/status/healing-settings.ts';
 import { findLastRecord, listRecordsAt } from '../../core/status/place-records.ts';
-import { formatNames } from '../names.ts';
+import { formatNames } from '../base/names.ts';
 import type { Write } from './aftermath.ts';
 import { isBeingTried, readCopy, type Service } from './copies.ts';
 import { act, type Decision, type Past, waitAtMost } from './decision.ts';

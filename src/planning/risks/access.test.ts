@@ -13,7 +13,7 @@ import { createToken, readTokens } from '../../web/tokens.ts';
 import { mergeFile } from '../apply/merge-file.ts';
 import { applyChange, formatText } from '../change.ts';
 import { createPlan } from '../plan.ts';
-import { restoreConfiguration } from '../procedures/restore.ts';
+import { restoreConfiguration } from '../procedures/restore/restore.ts';
 import { listExactDifferences, undoDifferences } from '../procedures/undo.ts';
 
 const LIMIT = 'role haclient-limit read xpath:/cib\n';

@@ -7,8 +7,8 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { child, element, walk, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { type ChangedObject, listChangedObjects } from '../base/intents.ts';
 import { getConfiguration } from '../change.ts';
-import { type ChangedObject, listChangedObjects } from '../intents.ts';
 
 export interface Comparison {
   /** Without nodes' states and operation histories, which take most of the time to read. */

@@ -8,7 +8,7 @@ import { abridgeCauses } from '../../core/report/explanation/relevance.ts';
 import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import type { Step } from '../steps.ts';
+import type { Step } from '../base/steps.ts';
 
 const MAX_CAUSES = 3;
 

@@ -6,7 +6,7 @@ import { ObjectTable } from '../../core/crm-language/object-table.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { isAgentConstraint } from '../../core/model/agent-notes.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
-import { listChangedObjects } from '../intents.ts';
+import { listChangedObjects } from '../base/intents.ts';
 import { getStateSet, listChangedNotes, nameNote } from './state.ts';
 
 /** `kept` names the notes that differ from the file afterwards. */

@@ -4,7 +4,7 @@ import { indexResources } from '../../core/health/ties.ts';
 import { WATCHDOG_AGENT } from '../../core/model/fence-parameters.ts';
 import { readWatchdogOption } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { formatNames } from '../names.ts';
+import { formatNames } from '../base/names.ts';
 import type { Comparison } from './comparison.ts';
 import { createFinding, type Finding } from './finding.ts';
 

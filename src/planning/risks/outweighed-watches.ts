@@ -7,7 +7,7 @@ import { getTopResource } from '../../core/report/status/resource-properties.ts'
 import type { Location } from '../../core/scheduler/model/constraints.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { isPreferringWatch, listWatches } from '../watches.ts';
+import { isPreferringWatch, listWatches } from '../base/watches.ts';
 
 /** The constraint with the largest score, if the scores of the nodes differ by the weight or more. */
 function findOutweighing(preferences: readonly Location[], nodeNames: readonly string[], weight: number) {

@@ -14,7 +14,7 @@ import { findPrimaryNode } from '../../core/report/status/resource-properties.ts
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { readPresentStatus } from '../statuses.ts';
+import { readPresentStatus } from '../base/statuses.ts';
 
 /** Plain data, so that it can be passed to another thread. */
 export interface PrimaryChange {

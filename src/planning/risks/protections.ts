@@ -20,8 +20,8 @@ import { findDataRisk, isStorage } from '../../core/scheduler/explain/data-risks
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, idOf } from '../../core/xml/element.ts';
+import { formatNames } from '../base/names.ts';
 import { listReferences } from '../details.ts';
-import { formatNames } from '../names.ts';
 import type { Comparison } from './comparison.ts';
 import { createFinding, type Finding } from './finding.ts';
 import { listLostFailovers, listNewFlaws, type Outlook } from './new-findings.ts';

@@ -1,7 +1,7 @@
 /** A finding that is refused or asked, as the API, the page and `apply --json` show it. */
 
 import { formatBanId, formatPreferId } from '../../core/model/command-ids.ts';
-import type { Step, Verb } from '../steps.ts';
+import type { Step, Verb } from '../base/steps.ts';
 
 export const RISK_KINDS = [
   'harm',

@@ -6,7 +6,7 @@ import { instant } from '../../core/base/time.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { listChangedObjects } from '../intents.ts';
+import { listChangedObjects } from '../base/intents.ts';
 import { Planner } from '../planner.ts';
 import { hasSameFailovers } from './same-failovers.ts';
 

@@ -10,8 +10,8 @@ import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { hasFailures } from '../../core/status/history/fail-counts.ts';
 import { findPath, isEqualTree } from '../../core/xml/edit.ts';
 import { attribute, withAttributes, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import type { ChangedObject } from '../base/intents.ts';
 import { getConfiguration } from '../change.ts';
-import type { ChangedObject } from '../intents.ts';
 
 /** The primitive without the values that only its agent and the executor get. */
 function omitAgentValues(part: XmlElement): XmlElement {

@@ -6,7 +6,7 @@ import { isAgentConstraint, isAgentNote } from '../../core/model/agent-notes.ts'
 import { isTrue } from '../../core/model/boolean.ts';
 import { classifyId } from '../../core/model/command-ids.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
-import type { ChangedObject } from '../intents.ts';
+import type { ChangedObject } from '../base/intents.ts';
 import type { Comparison } from './comparison.ts';
 import { createFinding, type Finding } from './finding.ts';
 

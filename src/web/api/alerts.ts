@@ -6,7 +6,7 @@ import { findFailedOutcome, identifyAlert, xpathOfAlertFailure } from '../../cor
 import { type Alert, readAlerts } from '../../core/cib/alerts.ts';
 import { formatConfigurationVersion } from '../../core/cib/version.ts';
 import { hideInText, hideRecipient } from '../../core/model/secrets.ts';
-import { formatWithoutRecipient } from '../../planning/recipient-deletion.ts';
+import { formatWithoutRecipient } from '../../planning/edits/recipient-deletion.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { commitText, refuseOtherVersion } from './changes.ts';

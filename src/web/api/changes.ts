@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { formatConfigurationVersion } from '../../core/cib/version.ts';
+import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../planning/base/steps.ts';
 import type { Change } from '../../planning/change.ts';
-import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../planning/steps.ts';
 import { type Caller, requireCib } from '../access.ts';
 import { admitChange, type CommitOptions, commitChange } from '../commit.ts';
 import { ApiError } from '../errors.ts';

@@ -3,7 +3,7 @@ import { instant } from '../../core/base/time.ts';
 import { measureDowntime } from '../../core/events/downtime.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { readXml } from '../../planning/planner.ts';
-import { findRouting, listDowntimeParts } from '../../planning/service-facts.ts';
+import { findRouting, listDowntimeParts } from '../../planning/services/service-facts.ts';
 import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readWholeState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';

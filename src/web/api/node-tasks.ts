@@ -8,8 +8,8 @@ import { describeFindingsOf, listHostNodes } from '../../core/health/node-checks
 import { listPrimitiveIds } from '../../core/health/ties.ts';
 import type { ClientReply } from '../../core/messages/client.ts';
 import { findNodeByName, nodeName, resourceId } from '../../core/model/names.ts';
-import { listActiveUnits } from '../../planning/active-units.ts';
-import { findJobToRun } from '../../planning/jobs.ts';
+import { listActiveUnits } from '../../planning/services/active-units.ts';
+import { findJobToRun } from '../../planning/services/jobs.ts';
 import {
   type Caller,
   findClientAddress,

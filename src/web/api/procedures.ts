@@ -7,7 +7,7 @@ import type { ProcedureClient } from '../../client/procedure.ts';
 import { ProcedureRuns } from '../../client/procedure-runs.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { Result } from '../../planning/planner.ts';
-import { formatProcedure, listSubjects, RUN_STATES } from '../../planning/procedure-run.ts';
+import { formatProcedure, listSubjects, RUN_STATES } from '../../planning/procedures/procedure-run.ts';
 import { listNamedPrimaries } from '../../planning/procedures/slot-renewal.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
 import { formatFinding } from '../../planning/risks/finding.ts';

@@ -3,7 +3,7 @@ import type { ResourceLogReply } from '../../core/api/inventory.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { decodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
-import { chooseLogPlace } from '../../planning/resource-log.ts';
+import { chooseLogPlace } from '../../planning/services/resource-log.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { ApiError, expectSuccess } from '../errors.ts';
 import { defineRoute } from './route.ts';

@@ -6,11 +6,11 @@ import { CORRECTION_VERBS } from '../../core/health/corrections.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problem-table.ts';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
-import { ENTRY_KINDS, ENTRY_OUTCOMES } from '../../planning/history-entries.ts';
-import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
+import { VERBS } from '../../planning/base/steps.ts';
+import { MAX_COPIES } from '../../planning/edits/scaling.ts';
+import { ENTRY_KINDS, ENTRY_OUTCOMES } from '../../planning/history/history-entries.ts';
+import { INCIDENT_STATES } from '../../planning/history/incident-summaries.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
-import { MAX_COPIES } from '../../planning/scaling.ts';
-import { VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
 export const NAMES = z.array(z.string());

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { instant } from '../../../src/core/base/time.ts';
 import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import type { XmlElement } from '../../../src/core/xml/element.ts';
+import { planStops } from '../../../src/planning/base/deletion-stops.ts';
 import { applyChange } from '../../../src/planning/change.ts';
-import { planStops } from '../../../src/planning/deletion-stops.ts';
 import { startWithDc } from './paper-cluster.ts';
 
 export const now = instant(Date.UTC(2026, 0, 1));

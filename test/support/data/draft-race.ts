@@ -3,10 +3,14 @@ import assert from 'node:assert/strict';
 import { instant } from '../../../src/core/base/time.ts';
 import { md5Of } from '../../../src/core/cib/digest.ts';
 import type { XmlElement } from '../../../src/core/xml/element.ts';
+import {
+  createRevisions,
+  readRevisions,
+  withRevisions,
+} from '../../../src/planning/base/secret-revisions.ts';
+import { hideSecrets } from '../../../src/planning/base/secrets.ts';
 import { applyChange, formatText, getConfiguration } from '../../../src/planning/change.ts';
-import { keepTheirs, mergeTexts } from '../../../src/planning/draft-merge.ts';
-import { createRevisions, readRevisions, withRevisions } from '../../../src/planning/secret-revisions.ts';
-import { hideSecrets } from '../../../src/planning/secrets.ts';
+import { keepTheirs, mergeTexts } from '../../../src/planning/edits/draft-merge.ts';
 import { createCib } from '../../../src/playground/example.ts';
 
 /** The configuration as the page gets it. */

@@ -7,8 +7,8 @@ import { readClusterStatus } from '../../../src/core/status/read-cluster-status.
 import { reuseEqualBranches } from '../../../src/core/xml/edit.ts';
 import type { XmlElement } from '../../../src/core/xml/element.ts';
 import { formatXml } from '../../../src/core/xml/format.ts';
+import type { Step as PlanStep } from '../../../src/planning/base/steps.ts';
 import { readXml } from '../../../src/planning/planner.ts';
-import type { Step as PlanStep } from '../../../src/planning/steps.ts';
 import { withTemporaryFolder } from '../../../src/system/temporary-folder.ts';
 import type { Observation } from '../cluster.ts';
 import { editCib } from '../configuration.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { hideSecrets } from '../../../planning/base/secrets.ts';
 import { applyChange, formatText } from '../../../planning/change.ts';
-import { hideSecrets } from '../../../planning/secrets.ts';
 import { emptyCib } from '../../cib/empty.ts';
 
 const load = (text: string, cib = emptyCib()) => applyChange(cib, { update: text }, 0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../../test/support/clusters/paper-cluster.ts';
-import { describeTargetCluster } from '../../../planning/recipe-cluster.ts';
+import { describeTargetCluster } from '../../../planning/base/recipe-cluster.ts';
 import { readClusterStatus } from '../../status/read-cluster-status.ts';
 import { fillNamedTemplate } from './templates.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load, startOnPaper } from '../../../../test/support/clusters/paper-cluster.ts';
-import { describeTargetCluster } from '../../../planning/recipe-cluster.ts';
+import { describeTargetCluster } from '../../../planning/base/recipe-cluster.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { GATEWAY } from './gateway.ts';
 import { fillTemplate } from './templates.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ALERT, collectAlerts } from '../../../../test/support/clusters/incident-alerts.ts';
 import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
-import { summarizeIncidents } from '../../../planning/incident-summaries.ts';
+import { summarizeIncidents } from '../../../planning/history/incident-summaries.ts';
 import { formatMark } from '../../cib/procedure-records.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { isResolved } from '../../events/trouble.ts';

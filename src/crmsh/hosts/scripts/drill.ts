@@ -1,6 +1,6 @@
 /** The faults of a drill, as scripts for the host of its node. */
 
-import type { Drill } from '../../../planning/procedures/drill.ts';
+import type { Drill } from '../../../planning/procedures/drill/drill.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { readScript } from './script-files.ts';
 

@@ -1,6 +1,6 @@
 /** The steps of a roll on a host. */
 
-import { ROLL_UNIT } from '../../../planning/procedures/roll-steps.ts';
+import { ROLL_UNIT } from '../../../planning/procedures/roll/steps.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { callScript } from './script-files.ts';
 

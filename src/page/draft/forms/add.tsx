@@ -1,7 +1,7 @@
 /** New resources from the metadata of an agent. */
 import { type ReactNode, useState } from 'react';
 import type { Completion } from '../../../planning/agents/new-primitives.ts';
-import { splitStatements } from '../../../planning/statements.ts';
+import { splitStatements } from '../../../planning/base/statements.ts';
 import { draftStore, showEdit } from '../../data/draft.ts';
 import { backend } from '../../data/live.ts';
 import { Field, Pending, Sheet } from '../../parts/controls.tsx';

@@ -1,6 +1,6 @@
 /** The form for the operations of a primitive. */
 import { type ReactNode, useState } from 'react';
-import type { Operation } from '../../../planning/form-edits.ts';
+import type { Operation } from '../../../planning/edits/form-edits.ts';
 import { showEdit } from '../../data/draft.ts';
 import { useSnapshot } from '../../data/queries.ts';
 import { Button, Pending } from '../../parts/controls.tsx';

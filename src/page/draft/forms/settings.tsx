@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import { getObjectKey } from '../../../core/crm-language/objects.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import type { OptionScope } from '../../../core/model/options/definition.ts';
-import type { OptionKind } from '../../../planning/form-edits.ts';
+import type { OptionKind } from '../../../planning/edits/form-edits.ts';
 import { showEdit } from '../../data/draft.ts';
 import { useLive } from '../../data/live.ts';
 import { useSnapshot } from '../../data/queries.ts';

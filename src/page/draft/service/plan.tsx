@@ -1,6 +1,6 @@
 /** The last step: the plan for the new objects. */
 import { type ReactNode, useMemo } from 'react';
-import type { FormEdit } from '../../../planning/form-edits.ts';
+import type { FormEdit } from '../../../planning/edits/form-edits.ts';
 import { createDraft, type Draft } from '../../data/draft.ts';
 import { usePlanner } from '../../data/queries.ts';
 import { Pending } from '../../parts/controls.tsx';

@@ -1,11 +1,11 @@
-/** A deployment has stopped, or is given up. The rules for going back are those of a roll: see `../bad-release.ts`. */
+/** A deployment has stopped, or is given up. The rules for going back are those of a roll: see `../roll/bad-release.ts`. */
 
 import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { formatDeployCommand, formatRepetitionAdvice } from '../../../core/cib/procedure-records.ts';
 import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../../core/xml/element.ts';
-import { formatNames } from '../../names.ts';
+import { formatNames } from '../../base/names.ts';
 import { decideAftermath, getPatience, writeChange } from '../aftermath.ts';
 import type { Census } from '../census.ts';
 import { done, type Past } from '../decision.ts';

@@ -5,7 +5,7 @@ import { findServiceParts } from '../../../core/cib/service-parts.ts';
 import { getPrimitiveId, listPrimitiveIds, listTies, traceDependents } from '../../../core/health/ties.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { attribute, idOf, walk, type XmlElement } from '../../../core/xml/element.ts';
-import { hasPrimary, holdsData } from '../bad-release.ts';
+import { hasPrimary, holdsData } from '../roll/bad-release.ts';
 
 const findServices = (status: ClusterStatus, primitives: readonly string[]): readonly ResourceStatus[] =>
   [...new Set(primitives.flatMap(id => findServiceParts(status.cib, id)?.id ?? []))].flatMap(

@@ -6,7 +6,7 @@
 import type { ScheduleInput } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
-import { formatNames } from '../../names.ts';
+import { formatNames } from '../../base/names.ts';
 import { type Write, writeChange } from '../aftermath.ts';
 import { listHostsOf } from '../copies.ts';
 import { type Decision, type Past, waitAtMost } from '../decision.ts';

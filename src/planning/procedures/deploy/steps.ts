@@ -7,14 +7,14 @@ import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { stripInstanceNumber } from '../../../core/model/names.ts';
 import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../../core/status/cluster-status.ts';
+import { formatNames } from '../../base/names.ts';
 import { createWrite } from '../../change.ts';
-import { formatNames } from '../../names.ts';
 import { writeChange } from '../aftermath.ts';
 import { shouldRun } from '../census.ts';
 import { act, done, type Past, stop, waitAtMost, waitFor } from '../decision.ts';
 import { findMaintenance, findTrouble, identifyFailure, listFailureKeys } from '../outlook.ts';
 import { formatRunner } from '../progress-set.ts';
-import { readProgress } from '../roll-progress.ts';
+import { readProgress } from '../roll/progress.ts';
 import { requireWatch } from '../watch.ts';
 import { replaceHolds } from './constraints.ts';
 import {

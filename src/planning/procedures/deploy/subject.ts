@@ -16,7 +16,7 @@ import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import { ENDING_OPERATIONS } from '../../../core/transition/actions.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../../core/xml/element.ts';
-import { formatNames } from '../../names.ts';
+import { formatNames } from '../../base/names.ts';
 import { findService } from '../copies.ts';
 import { listLocations, replaceLocations } from '../holds.ts';
 import { isIdleJob } from '../idle-jobs.ts';

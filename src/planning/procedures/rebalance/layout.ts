@@ -11,11 +11,11 @@ import type { Schedule } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { hasOwnSetting, mayFollowAttempt } from '../../../core/status/healing-settings.ts';
 import { isJobRunning } from '../../../core/status/jobs.ts';
-import { findPlaces } from '../../places.ts';
-import { findUnreadyPlaces } from '../../unready-places.ts';
-import { holdsData } from '../bad-release.ts';
+import { findPlaces } from '../../base/places.ts';
+import { findUnreadyPlaces } from '../../base/unready-places.ts';
 import { listServices, type Service } from '../copies.ts';
 import { isIdleJob, isJob } from '../idle-jobs.ts';
+import { holdsData } from '../roll/bad-release.ts';
 import type { Layout, Movable } from './balance.ts';
 
 export const findServiceId = ({ cib }: Pick<ClusterStatus, 'cib'>, resource: string): string =>

@@ -8,7 +8,7 @@ import { isChanging, listPlannedActions } from '../../../core/rehearsal/timeline
 import { type Schedule, type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { element } from '../../../core/xml/element.ts';
-import { formatNames } from '../../names.ts';
+import { formatNames } from '../../base/names.ts';
 import { findService, listHostsOf } from '../copies.ts';
 import { replaceLocations } from '../holds.ts';
 import { isIdleJob } from '../idle-jobs.ts';

@@ -13,7 +13,7 @@ import { getPatience, type Write, writeChange } from '../aftermath.ts';
 import { type Decision, type Past, stop, waitAtMost, waitFor } from '../decision.ts';
 import { describeActivity, findMaintenance } from '../outlook.ts';
 import { readIfIntact } from '../progress-set.ts';
-import { readProgress } from '../roll-progress.ts';
+import { readProgress } from '../roll/progress.ts';
 import { getHostName, isProven } from '../serving.ts';
 import { applyStage, type Beginning, type RebalanceRequest, type Stage } from '../stage.ts';
 import type { Ending } from '../switchover.ts';
