@@ -1,4 +1,4 @@
-/** `npm run reference`: writes the generated pages of docs/reference. */
+/** `npm run reference`: writes the generated pages of the manual. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createReferencePages } from '../packaging/manual/reference-pages.ts';

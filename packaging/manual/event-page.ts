@@ -28,40 +28,27 @@ const ALERTS = [
       ['`recipient`, `timestamp`', 'the recipient, and the time of the event'],
     ],
   ),
-  '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident hits a further service or node, a service becomes unstable, or a fencing fails. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum. A service that has failed must also have run for a minute.',
+  '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident gets worse. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum.',
   'A `reminder` comes once, when a node or a ticket has been in standby for a day, or the cluster, a node or a resource in maintenance. It opens no incident, so its id is new, and no `resolved` follows.',
-  'The DC runs the agent. If the network splits, each partition reports its own view. If the DC dies at that moment, the alert can be lost or repeated. After a power cut of all hosts, it comes when the cluster is back. A lost gateway during requested work gives no alert, unless an operation fails.',
+  'The DC runs the agent. If the network splits, each partition reports its own view. If the DC dies at that moment, the alert can be lost or repeated. After a power cut of all hosts, it comes when the cluster is back.',
   'The sample for a webhook posts JSON with the fields `text`, `cluster`, `kind`, `incident`, `state` and `story`.',
 ];
 
 const DOWNTIME = [
   '## How the downtime is measured',
   'A service is down from the last moment at which it is known to have worked, to the end of its next start. With a `check-url`, it is down until its first good answer. A promotable clone is down until its next promotion, and any other clone only while no instance runs. An uncertain length has a mark, which is `precision` in JSON:',
-  formatTable(
-    ['the service ends by', 'the time begins with', 'mark'],
-    [
-      ['a stop or a demotion', 'the begin of that operation', 'none'],
-      ['a stop that is slow or fails', 'the begin of that stop', '`(at most)`'],
-      ['a stop after a lost carrier or gateway', 'the begin of that stop', '`(at least)`'],
-      ['a failure of its `check-url`', 'its last good answer', '`(at most)`'],
-      ['a failure that `early-monitor` has found', 'its hint', 'none'],
-      ['any other failure', 'the last successful monitor', '`(at most)`'],
-      [
-        'the loss or the fencing of its node',
-        'the loss, minus the time to notice it; or the request to fence',
-        '`(estimated)`',
-      ],
-      ['a power cut of all nodes', '"an unknown time"', ''],
-    ],
-  ),
-  'Until that first answer, the time so far has the mark `(at least)`. The address of a clone is down while the copy beside it does not answer. A gate and the watch of a connection have no downtime.',
+  formatBullets([
+    '`(estimated)`: its node was lost or fenced.',
+    '`(at most)`: it has failed at some time after its last good monitor or answer.',
+    '`(at least)`: it is still down, or its host had lost its network before the stop.',
+  ]),
   "Writes that wait for a replica do not count. The times follow the DC's clock, so keep the clocks of the nodes synchronized.",
 ];
 
 const STORAGE = [
   '## Storage',
-  'Each node keeps the last 10,000 events, and at most 4 MiB, in `/var/lib/pacemaker/events/events.jsonl`. That file has one event a line, is written at most once a second, and can grow to twice this size. A node that has lost it gets the events of its peers. `crm cluster init`, `join` and `remove` move it to `/var/lib/pacemaker/old-DATE`, and a start without a CIB renames it to `events.jsonl.old`.',
-  'A program gets the events from `GET /api/v1/history`, from `crm history story json`, or by `{"kind": "events", "operation": "query"}` on the socket of `pacemakerd`. Its user must be allowed to read the whole CIB, and for the output of agents also to change resources. A later release can add kinds and fields.',
+  'Each node keeps the last 10,000 events, and at most 4 MiB, in `/var/lib/pacemaker/events/events.jsonl`. A node that has lost that file gets the events of its peers.',
+  'A program gets the events from `GET /api/v1/history` or `crm history story json`. Its user must be allowed to read the whole CIB, and for the output of agents also to change resources. A later release can add kinds and fields. [The recorder](../internals/recorder.md) has the details.',
 ];
 
 export const listEventParagraphs = (): readonly string[] => [
@@ -71,8 +58,6 @@ export const listEventParagraphs = (): readonly string[] => [
   formatKinds(EVENT_DESCRIPTIONS),
   '## Weaknesses',
   'No operation reports a broken spare or a replica that cannot take over. So the DC records each [problem that alerts](problems.md#kinds) as a *weakness*, once it has lasted for the delay of its kind. Weaknesses that begin together are one incident, until all of them have ended.',
-  'A weakness ends only when the health finds that it is absent. While its node is offline or in maintenance, that is unknown. After such a time, and after a change of the DC, it must be absent for its delay.',
-  'The field `weakness` is its id. That begins with the kind of the problem, or with one of the words `carrier`, `commits`, `held`, `procedure`, `quorum`, `replica`, `roll`, `serving`, `unwatched` and `vote`.',
   ...ALERTS,
   ...DOWNTIME,
   ...STORAGE,

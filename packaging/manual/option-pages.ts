@@ -13,7 +13,9 @@ const TITLES: Readonly<Record<OptionScope, string>> = {
 
 export const createOptionPart = (scope: OptionScope): Part => ({
   title: TITLES[scope],
-  blocks: OPTIONS[scope].map(createItem),
+  blocks: OPTIONS[scope].map(
+    (option): Block => ({ kind: 'item', term: option.name, text: describeOption(option) }),
+  ),
 });
 
 /** All options of the configuration. */
@@ -24,14 +26,13 @@ export const createOptionPage = (): Page => ({
   parts: (['cluster', 'resource', 'operation', 'fence-device'] as const).map(createOptionPart),
 });
 
-function createItem(option: OptionDefinition): Block {
-  const { name, aliases = [], values, category, summary, help } = option;
+export function describeOption(option: OptionDefinition): string {
+  const { aliases = [], values, category, summary, help } = option;
   const details = [
     ...(values === undefined ? [] : [`Values: ${values.join(', ')}.`]),
     ...(option.default === undefined || option.default === '' ? [] : [`Default: ${option.default}.`]),
     ...(aliases.length === 0 ? [] : [`Older names: ${aliases.join(', ')}.`]),
     ...(category === 'deprecated' ? ['Deprecated.'] : []),
   ];
-  const text = [`${summary}.`, ...(help === undefined ? [] : [help]), ...details].join(' ');
-  return { kind: 'item', term: name, text };
+  return [`${summary}.`, ...(help === undefined ? [] : [help]), ...details].join(' ');
 }

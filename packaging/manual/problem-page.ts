@@ -1,25 +1,26 @@
 /** The paragraphs of docs/reference/problems.md. */
-import { type ProblemRow, SILENCES } from '../../src/core/health/problem-row.ts';
+import type { ProblemRow } from '../../src/core/health/problem-row.ts';
 import { PROBLEM_KINDS, PROBLEM_TABLE, type ProblemKind } from '../../src/core/health/problem-table.ts';
 import { formatBullets, formatTable } from './markdown.ts';
 
 function formatWarning({ warns, severities }: ProblemRow): string {
-  if (warns === 'yes') return 'yes';
-  return `${severities.includes('failed') ? 'only if it is `failed`; otherwise' : 'no,'} ${SILENCES[warns.no]}`;
+  if (warns === 'yes') return '';
+  if (severities.includes('failed')) return ' *Warns* only if `failed`.';
+  return severities.includes('attention') ? ' *No warning.*' : '';
 }
 
 function formatAlert({ alerts }: ProblemRow): string {
-  if ('no' in alerts) return `no, ${SILENCES[alerts.no]}`;
+  if ('no' in alerts) return '';
 
   const { afterSeconds, only } = alerts;
   const delay = afterSeconds < 120 ? `${afterSeconds} s` : `${afterSeconds / 60} min`;
-  return `${afterSeconds === 0 ? 'at once' : `after ${delay}`}${only === undefined ? '' : `, for ${only}`}`;
+  return ` *Alerts* ${afterSeconds === 0 ? 'at once' : `after ${delay}`}${only === undefined ? '' : `, for ${only}`}.`;
 }
 
 function formatKind(kind: ProblemKind): string {
   const row = PROBLEM_TABLE[kind];
-  const heading = `**[\`${kind}\`](../${row.page})** (${row.severities.join('; ')}): ${row.meaning}`;
-  return `${heading}\n*Warns:* ${formatWarning(row)}. *Alerts:* ${formatAlert(row)}.`;
+  const heading = `**[\`${kind}\`](../${row.page})** (${row.severities.join('; ')})`;
+  return `${heading}: ${row.meaning}${formatWarning(row)}${formatAlert(row)}`;
 }
 
 const SEVERITIES = formatTable(
@@ -35,7 +36,6 @@ const NEXT_FAILURE = [
   '## The next failure',
   'The health rehearses the loss of each node: it runs the scheduler on a copy of the CIB, with the votes of the running Corosync. It rehearses nothing without quorum, or while a node waits for its fencing.',
   'No agent runs in a rehearsal. Each fencing is taken to succeed. So is each start, unless the check of that node has found an obstacle. A new replica is taken to get a promotion score.',
-  '`crm cluster health` and `crm sweep` always rehearse. The page, the API and the metrics show the result of a rehearsal in the background. So does `crm_mon` above about 3 nodes with 400 resources, or 8 with 60; it keeps that result in `/tmp/crm_mon-UID`, and renews it at most once a minute.',
 ];
 
 const UNSAFE_SETTINGS = [
@@ -68,7 +68,7 @@ const FAILOVER_TIMES = [
     '`totem.consensus` below 1.2 times the token timeout, with three nodes or more',
     '`fencing-watchdog-timeout` below twice the watchdog timeout of `sbd`',
     '`msgwait` of `sbd` within the watchdog timeout, or a fencing timeout within `msgwait`',
-    'two nodes without a fencing delay, or a `priority-fencing-delay` within the delay of a device',
+    'a `priority-fencing-delay` within the delay of a device',
   ]),
 ];
 
@@ -78,7 +78,7 @@ export const listProblemParagraphs = (): readonly string[] => [
   SEVERITIES,
   'The cluster is *well* if no problem has the severity `failed`. A requested state, such as `target-role=Stopped`, is no problem. But a resource that depends on a stopped one is: stop it, too. A problem that you have accepted is a `note`.',
   '## Kinds',
-  'Each kind links to its guide. It *warns* in the line of `crm_mon -s`, and *alerts* by the [agents with `incidents=true`](../operating/monitoring.md#alerts). A `note` does neither. A failed operation, a lost node and a fencing have the alert of their incident.',
+  'Each kind links to its guide. It *warns* in the line of `crm_mon -s` unless its entry says otherwise. It *alerts*, by the [agents with `incidents=true`](../operating/monitoring.md#alerts), only if its entry says so. A `note` does neither. A failed operation, a lost node and a fencing have the alert of their incident.',
   ...PROBLEM_KINDS.toSorted().map(formatKind),
   ...NEXT_FAILURE,
   ...UNSAFE_SETTINGS,

@@ -1,4 +1,4 @@
-/** The page on the requirements for hosts, from the tables and limits of the node check. */
+/** The two pages on the check of a node: one for administrators, and one from its tables and limits. */
 import { MAX_DIGESTED_BYTES, MAX_FOLDER_ENTRIES } from '../../src/node-check/file-facts.ts';
 import { QUESTION_SECONDS } from '../../src/node-check/inquiry.ts';
 import { MIN_FREE_BYTES } from '../../src/node-check/lacks.ts';
@@ -14,22 +14,22 @@ const formatSize = (bytes: number): string => `${bytes / 2 ** 20} MB`;
 
 const LEVELS = { error: ' (an error)', warning: '', advice: ' (a note)' };
 
-const INTRODUCTION = [
-  '# What the cluster needs, and what checks it',
-  'The unit of the shop is still enabled on node2. Nothing shows that until node2 boots, and the shop runs twice. So each node [checks itself](../operating/health.md#is-the-spare-node-ready). This page lists what that check finds. [Safety](../concepts/safety.md#what-you-must-provide) has the conditions of the promises, and [Problems](problems.md) the mistakes in a configuration.',
-  '## The check of a node',
-  'A timer runs `crm cluster health --local` two minutes after the start of a node, and then once an hour. `crm cluster health` checks all nodes over ssh. Both store the result in the CIB; the scheduler ignores it. To switch the timer off, run `systemctl mask --now pacemaker-check.timer`, and then `crm cluster health` once.',
+const METHOD = [
+  '# The rules of the node check',
+  'The unit of the shop is still enabled on node2. Nothing shows that until node2 boots, and the shop runs twice. So each node [checks itself](../reference/requirements.md), by the code in `src/node-check`. This page lists all that it looks for.',
+  '## The method',
+  'Each result is [stored in the CIB](formats.md#the-result-of-a-nodes-check), where the scheduler ignores it.',
   formatItems([
     'A finding counts only if a second look has it too. That look waits for a running package manager.',
     'A service that starts or stops meanwhile keeps its previous result. One in maintenance gets no new finding about its start.',
     `An agent or a disk that does not answer within ${QUESTION_SECONDS} s makes the check incomplete, which is a finding.`,
     'What a node in standby lacks is only a note.',
   ]),
-  '**The check only looks.** Of an agent, it calls only `meta-data`. It follows no path into an automount, or into a folder that the cluster mounts.',
+  'Of an agent, it calls only `meta-data`. It follows no path into an automount, or into a folder that the cluster mounts.',
 ];
 
 const listStartParagraphs = (): readonly string[] => [
-  '### What a start needs',
+  '## What a start needs',
   'Each node that may run a service looks for:',
   formatItems([
     'the agent, and the secrets of `cibsecret`',
@@ -41,7 +41,7 @@ const listStartParagraphs = (): readonly string[] => [
 ];
 
 const listComparisonParagraphs = (): readonly string[] => [
-  '### The comparison with the active node',
+  '## The comparison with the active node',
   'For everything else, the node on which the service runs is the model. The check compares these paths:',
   formatItems([
     'those in the meta attribute `same-files`',
@@ -53,26 +53,38 @@ const listComparisonParagraphs = (): readonly string[] => [
   `These also warn if they pass only on the active node: the agent's \`meta-data\`, the right of the account to read the files in its command, a condition that a path does not exist, and the servers' own tests (${formatNames(Object.values(SERVER_TESTS))}). So does another uid of a unit's \`User\`, if its storage moves. A test that fails on the active node, too, is a note.`,
   "A server's test runs as root, and loads the server's modules. It is skipped for a unit with another `User`, and for a server whose storage moves; a note then says so.",
   `The CIB gets no content of a file, only digests with a secret key. For those, the hourly check needs \`/etc/corosync/authkey\`. A folder is one digest, and only \`crm cluster health\` names the files that differ. In a folder, links compare as text, and no mount is entered. The limits are ${MAX_PATHS} paths for a service and ${MAX_FOLDER_ENTRIES.toLocaleString('en')} entries in a folder; a file above ${formatSize(MAX_DIGESTED_BYTES)} is compared by its size.`,
-  'The check cannot know that an earlier service creates a file or an account. If that is so, [accept the finding](../operating/health.md#accept-a-finding).',
 ];
 
 const listSetupParagraphs = (): readonly string[] => [
-  '### How a service is set up',
-  'The shell also warns of these when you add or change a primitive, unless a host does not answer over ssh. The page, the API and `pcs` leave them to the next check.',
+  '## How a service is set up',
+  'The shell, the page and the API look for these before they add or change a primitive, and [refuse](../operating/changes.md#refusals) the harmful ones. `pcs` leaves them to the next check.',
   formatItems(Object.values(SETUP_TEXTS)),
   'An unmanaged resource may have another starter, and so may a clone that runs on all nodes and has no primary.',
-  '### The node itself',
+  '## The node itself',
   formatItems([
     ...NODE_RULES.map(({ text, level }) => `${text}${LEVELS[level]}`),
     'an alert agent that `hacluster` cannot execute',
   ]),
   'An error fails `crm cluster health`. A remote or guest node checks only its services, and the contents of its files are not compared with those of cluster nodes.',
-  '### Only in `crm cluster health`',
-  'That command also tests [the fencing](../operating/fencing.md) and the settings of a replicated database. It compares the clocks, the releases, and the files and keys of Corosync, and explains why nodes do not see each other.',
+];
+
+const OVERVIEW = [
+  '# What the cluster needs, and what checks it',
+  'Each node [checks itself](../operating/health.md#is-the-spare-node-ready) for the faults that would otherwise show only in a failover. [Safety](../concepts/safety.md#what-you-must-provide) has the conditions that stay with you, and [Problems](problems.md) the mistakes in a configuration.',
+  '## The check of a node',
+  'A timer runs `crm cluster health --local` two minutes after the start of a node, and then once an hour. To switch it off, run `systemctl mask --now pacemaker-check.timer`, and then `crm cluster health` once. **The check only looks,** for [these things](../internals/node-check.md):',
+  formatItems([
+    'what the start of each service needs: its agent, programs, accounts, folders, disks and secrets',
+    'differences from the active node, in the files that the unit, a parameter or `same-files` names',
+    'a second copy of a service, and anything else that could start it or mount its disk',
+    "the node's own Corosync, `sbd`, disk and alert agents",
+  ]),
+  'It cannot know that an earlier service creates a file or an account. If that is so, [accept the finding](../operating/health.md#accept-a-finding).',
+  '`crm cluster health` checks all nodes over ssh. It also tests [the fencing](../operating/fencing.md) and the settings of a replicated database. It compares the clocks, the releases, and the files and keys of Corosync, and explains why nodes do not see each other.',
 ];
 
 const GAPS = [
-  '### What no check can see',
+  '## What no check can see',
   'Only a start on that node shows these. `crm cluster drill` or a switchover makes one.',
   formatItems([
     'A missing library, or a file that only the code or the configuration of your program names. Declare such a file in `same-files`.',
@@ -82,21 +94,13 @@ const GAPS = [
     'A script, a job or a unit of another name that starts your service or mounts its disk.',
     'A path with a wildcard, and an edit of a unit that systemd has not loaded.',
   ]),
-  '## What stays with you',
-  formatItems([
-    'Use a fence device that switches the right host off, and confirm only a node that is off.',
-    'Use agents that report the true state: `crm ra test` and `verify-stop` help.',
-    'Start no service by hand, except in maintenance.',
-    'Have disks that keep what `fsync` confirms, and clocks that run at the right rate. Restore no snapshot of a majority.',
-    "Let a service stop within booth's `acquire-after`.",
-    'Open the ports of Galera, and let clients connect again.',
-  ]),
 ];
 
-export const listRequirementParagraphs = (): readonly string[] => [
-  ...INTRODUCTION,
+export const listRequirementParagraphs = (): readonly string[] => [...OVERVIEW, ...GAPS];
+
+export const listNodeCheckParagraphs = (): readonly string[] => [
+  ...METHOD,
   ...listStartParagraphs(),
   ...listComparisonParagraphs(),
   ...listSetupParagraphs(),
-  ...GAPS,
 ];

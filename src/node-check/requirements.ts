@@ -1,4 +1,4 @@
-/** The texts of docs/reference/requirements.md about services. A new kind of need, or a new check, does not compile without its text. */
+/** The texts of docs/internals/node-check.md about services. A new kind of need, or a new check, does not compile without its text. */
 import type { SetupCheck } from './check-services.ts';
 import type { Need } from './needs.ts';
 

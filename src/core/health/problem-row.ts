@@ -3,16 +3,20 @@
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { FinderContext, Finding, Problem } from './problems.ts';
 
-/** The only reasons for which a problem gives no warning or no alert. Each text follows "no:" in the reference. */
-export const SILENCES = {
-  requested: 'you have asked for that state',
-  passing: 'it passes by itself',
-  incident: 'the fault behind it is reported by itself',
-  configuration: 'it concerns the configuration',
-  rehearsal: 'no daemon rehearses',
-  circular: 'the alert would need that agent',
-} as const;
-export type Silence = keyof typeof SILENCES;
+/** The only reasons for which a problem gives no warning or no alert. */
+export type Silence =
+  /** The administrator has asked for that state. */
+  | 'requested'
+  /** The problem passes by itself. */
+  | 'passing'
+  /** The fault behind it is reported by itself. */
+  | 'incident'
+  /** It concerns the configuration. */
+  | 'configuration'
+  /** Only a rehearsal finds it, and no daemon rehearses. */
+  | 'rehearsal'
+  /** The alert would need the agent that has failed. */
+  | 'circular';
 
 interface NoReport {
   readonly no: Silence;

@@ -141,7 +141,7 @@ The memory comes from the check of each host, which the command requests where i
       hasPlan: false,
       disturbsProcedures: false,
       help: `PACKAGE is a file on this host or a name for the package manager. To take over a cluster that runs Pacemaker, name the
-package of this program; to go back, name those of Pacemaker: adopt pacemaker pacemaker-cli-utils
+package of this program; to go back, type "adopt pacemaker", which also installs the tools of Pacemaker.
 
 Shows all steps first. The cluster is in maintenance mode meanwhile. It stays there if the new cluster manager would
 start, stop or move a service.

@@ -52,7 +52,8 @@ export const STATELESS: Recipe = {
     ...ADDRESS_CHECKS,
     {
       text: 'Do not use it for a program with data, or for the address of a primary.',
-      reason: 'The address does not wait for a fencing, so two hosts can have it for some seconds.',
+      reason:
+        'With three nodes or a witness, the address does not wait for a fencing, so two hosts can have it for some seconds.',
     },
     {
       text: 'Let the program listen on all addresses, or set the sysctl net.ipv4.ip_nonlocal_bind=1 (for IPv6: net.ipv6.ip_nonlocal_bind=1) on all nodes.',
