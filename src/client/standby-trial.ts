@@ -11,7 +11,7 @@ import { findResourceHistory } from '../core/operation-history/node-history.ts';
 import { nameAttributes } from '../core/postgresql/attributes.ts';
 import type { Report } from '../core/replication/decision.ts';
 import { findRecord } from '../core/replication/record.ts';
-import { isStreaming } from '../core/replication/states.ts';
+import { readCopyState } from '../core/replication/states.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute } from '../core/xml/element.ts';
@@ -75,7 +75,7 @@ correct that on each node, run "crm resource cleanup ${id}", and repeat the rest
   const streams = (node: string | undefined): boolean =>
     node !== undefined &&
     findInstance(status, id, node) !== undefined &&
-    isStreaming(readState(status, server, node));
+    readCopyState(readState(status, server, node)).isStreaming;
   return streams(standby) && streams(findRecord(status, server)?.standby);
 }
 

@@ -4,7 +4,6 @@ import { attempt } from '../agents/action.ts';
 import { measureDisk, readText } from '../agents/files.ts';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
   findPrimary,
   planPromotion,
@@ -13,7 +12,7 @@ import {
   type Step,
 } from '../core/replication/decision.ts';
 import { formatRecord } from '../core/replication/record.ts';
-import { COMMITS_WAIT, formatState, SCORES } from '../core/replication/states.ts';
+import { COMMITS_WAIT, formatState, SCORES, WAL_STALLED } from '../core/replication/states.ts';
 import { readProcess } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import { reportBacklog } from './backlog.ts';

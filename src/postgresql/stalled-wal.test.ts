@@ -10,9 +10,8 @@ import {
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { WAL_STALLED } from '../core/postgresql/attributes.ts';
 import type { Report } from '../core/replication/decision.ts';
-import { SCORES } from '../core/replication/states.ts';
+import { SCORES, WAL_STALLED } from '../core/replication/states.ts';
 import { ACTIONS } from './actions.ts';
 import { readServerFacts } from './queries.ts';
 import { findPostmaster } from './server.ts';

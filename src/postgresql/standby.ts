@@ -4,7 +4,6 @@ import { uptime } from 'node:os';
 import { attempt } from '../agents/action.ts';
 import { MEGABYTE } from '../agents/files.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { WAL_STALLED } from '../core/postgresql/attributes.ts';
 import {
   type Course,
   chooseCourse,
@@ -13,7 +12,7 @@ import {
   type Report,
   type View,
 } from '../core/replication/decision.ts';
-import { formatState, NO_SERVER, SCORES } from '../core/replication/states.ts';
+import { formatState, NO_SERVER, SCORES, WAL_STALLED } from '../core/replication/states.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { beginRepair, withFailedRepair } from './background.ts';
 import { reportBacklog } from './backlog.ts';

@@ -1,7 +1,7 @@
 /** The disks of the WAL stop answering, while a client writes. Logins and reads still work. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
-import { WAL_STALLED } from '../../src/core/postgresql/attributes.ts';
+import { WAL_STALLED } from '../../src/core/replication/states.ts';
 import { waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
 import { DATA, SLOW_MS } from './postgresql.ts';

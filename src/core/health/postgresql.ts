@@ -3,19 +3,11 @@
 import { parseState } from '../cib/copy-attributes.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
-import { AGENT, nameAttributes, WAL_STALLED } from '../postgresql/attributes.ts';
+import { AGENT, nameAttributes } from '../postgresql/attributes.ts';
 import { type HeldSlot, parseHeldSlots } from '../postgresql/logical-slots.ts';
 import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
 import { type DatabaseRecord, findRecord, listRecordedNodes, readRecord } from '../replication/record.ts';
-import {
-  AFTER_FAILED_REPAIR,
-  COMMITS_WAIT,
-  findNewerCopy,
-  isManualConflict,
-  isStreaming,
-  NO_PASSWORD,
-  NO_SERVER,
-} from '../replication/states.ts';
+import { COMMITS_WAIT, type CopyState, readCopyState } from '../replication/states.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findSite, findSiteAttribute, listNodesAtOtherSites } from './database-sites.ts';
@@ -74,27 +66,26 @@ export const isUnfitForReads = (status: ClusterStatus, resource: string, node: s
     const hasPrimary = instances.some(
       ({ role, activeOn }) => role === 'Promoted' && activeOn.some(({ online }) => online),
     );
-    const { condition } = parseState(state);
-    if (condition === 'waiting') return hasPrimary || state.endsWith(NO_SERVER);
-    return hasPrimary ? !isStreaming(state) : !condition.endsWith('standby');
+    const { condition, lacksServer, isStreaming, isStandby } = readCopyState(state);
+    if (condition === 'waiting') return hasPrimary || lacksServer;
+    return hasPrimary ? !isStreaming : !isStandby;
   });
 
 type Judgement = Omit<Finding, 'kind'>;
 
-function adviseOnConflict(id: string, node: string, details: string): string {
+function adviseOnConflict(id: string, node: string, { isManualConflict }: CopyState): string {
   const replace = formatScript('postgresql', id, `replace=${node}`);
-  return isManualConflict(details)
+  return isManualConflict
     ? `"${formatFinish(id, node)}" makes it the primary, and sets the other copies aside. "${replace}" sets it aside.`
     : `No node is promoted beside it. Save the data that you need; then "${replace}" makes a new copy.`;
 }
 
-function adviseOnWait(id: string, node: string, details: string): string {
-  if (isManualConflict(details)) return 'Decide about that copy first.';
+function adviseOnWait(id: string, node: string, { isManualConflict, newerCopy }: CopyState): string {
+  if (isManualConflict) return 'Decide about that copy first.';
   const takeover = formatScript('postgresql-takeover', id, `primary=${node} --plan`);
   // Only a present node reports a mark.
-  const rival = findNewerCopy(details);
-  if (rival !== undefined && rival !== node)
-    return `If a takeover or a restore has left those commits behind, "${formatScript('postgresql', id, `replace=${rival}`)}" sets them aside. Otherwise "${takeover}" shows the choices.`;
+  if (newerCopy !== undefined && newerCopy !== node)
+    return `If a takeover or a restore has left those commits behind, "${formatScript('postgresql', id, `replace=${newerCopy}`)}" sets them aside. Otherwise "${takeover}" shows the choices.`;
   return `Bring back the node with the newest data. If it is online, "crm_resource --why -r ${id}" shows what delays its promotion. If those data are gone, "${takeover}" shows the loss.`;
 }
 
@@ -112,13 +103,13 @@ export const ONE_SITE = 'one-site';
 const PASSING = { noWarning: 'passing', noAlert: 'passing' } as const;
 
 function judgeState(id: string, node: string, state: string): Judgement | undefined {
-  const { condition, details } = parseState(state);
+  const facts = readCopyState(state);
+  const { condition, details, lacksPassword, hasFailedRepair } = facts;
   const copy = `${id} on ${node}`;
   const common = { severity: 'attention', cause: condition } as const;
 
   // These have the cause of a `hindered` copy, so that one alert lasts through all attempts.
-  const lacksPassword = details.includes(NO_PASSWORD);
-  if (lacksPassword || details.endsWith(AFTER_FAILED_REPAIR))
+  if (lacksPassword || hasFailedRepair)
     return {
       ...common,
       cause: 'hindered',
@@ -133,7 +124,7 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
       return {
         ...common,
         text: `${copy} is not promoted: ${details}`,
-        details: adviseOnWait(id, node, details),
+        details: adviseOnWait(id, node, facts),
         noWarning: 'incident',
         noAlert: 'incident',
       };
@@ -142,7 +133,7 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
         ...common,
         severity: 'failed',
         text: `${copy} is not repaired: ${details}`,
-        details: adviseOnConflict(id, node, details),
+        details: adviseOnConflict(id, node, facts),
       };
     case 'hindered':
       return { ...common, text: `${copy}: ${details}`, details: 'The agent tries again.' };
@@ -154,9 +145,9 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
 }
 
 function judgeRunningCopy(id: string, node: string, state: string): Judgement {
-  const { condition, details } = parseState(state);
+  const { condition, details, isWalStalled, hasWaitingCommits } = readCopyState(state);
   const text = `${id} on ${node} is ${condition === 'standby' ? 'a' : 'the'} ${state}`;
-  if (details === WAL_STALLED)
+  if (isWalStalled)
     return {
       severity: 'failed',
       cause: WAITING_COMMITS,
@@ -166,7 +157,7 @@ function judgeRunningCopy(id: string, node: string, state: string): Judgement {
     };
 
   // A standby that stays behind or away has no promotion score, which is a problem of its own.
-  if (details !== COMMITS_WAIT) return { severity: 'attention', cause: 'replication', text, ...PASSING };
+  if (!hasWaitingCommits) return { severity: 'attention', cause: 'replication', text, ...PASSING };
 
   const weakness = { id: `commits ${id}`, text: `${id} is down for writes: ${COMMITS_WAIT}`, subjects: [id] };
   return { severity: 'failed', cause: WAITING_COMMITS, text, weakness };

@@ -26,6 +26,3 @@ export const nameAttributes = (resource: string) => ({
   /** The limit of a server whose connections have been used up for a minute. */
   connections: `${resource}-used-up-connections`,
 });
-
-/** The details of a primary, or of a `hindered` standby, whose WAL stands still. */
-export const WAL_STALLED = 'the disk of its WAL does not answer';

@@ -7,6 +7,7 @@ import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
 import { nameAttributes } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
+import { readCopyState } from '../../core/replication/states.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
@@ -78,7 +79,7 @@ async function listStragglers(
   if (isExpectedFailure(copies)) return copies;
   return copies.flatMap(copy => {
     const state = states.get(copy.name) ?? '';
-    if (copy.isStreaming && parseState(state).condition.endsWith('standby')) return [];
+    if (copy.isStreaming && readCopyState(state).isStandby) return [];
     const refusal = copy.refusal && `${copy.name} cannot connect to ${primary.name}: ${copy.refusal}`;
     return { name: copy.name, refusal, progress: readProgress(copy, state, primary) };
   });
