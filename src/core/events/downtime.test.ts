@@ -84,7 +84,8 @@ test('a crash loop whose service is away again continues since its first crash',
 
 const failCheck = (time: number, node = 'n1', resource = 'app') => ({
   ...{ kind: 'weakness', author: 'n1', time, weakness: `serving ${resource}`, subjects: [resource] },
-  text: `${resource} is not serving on ${node}: it errs`,
+  nodes: [node],
+  text: 'any sentence',
 });
 const passCheck = (time: number) => ({ ...failCheck(time), isOver: true });
 

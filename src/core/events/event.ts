@@ -215,6 +215,7 @@ const FACT = variants('kind', {
     weakness: TEXT,
     text: TEXT,
     subjects: NAMES,
+    nodes: optional(NAMES),
     advice: optional(TEXT),
     isOver: FLAG,
   }),

@@ -1,7 +1,7 @@
 /** The times in which a service ran, and was known as not serving by its `check-url`. */
 
 import type { Precision } from './absences.ts';
-import type { ClusterEvent, EventOfKind } from './event.ts';
+import type { ClusterEvent } from './event.ts';
 import { listUnansweredPeriods } from './unanswered.ts';
 import { identifyNotServing, listWeaknessPeriods } from './weaknesses.ts';
 
@@ -48,13 +48,9 @@ function listStays(
   }));
 }
 
-/** The stored event has its nodes only in the sentences of `formatNotServing`. */
-const isAboutNode = ({ text }: EventOfKind<'weakness'>, resource: string, node: string): boolean =>
-  text.includes(`${resource} is not serving on ${node}: `);
-
 interface FailedCheck extends Outage {
   readonly resource: string;
-  readonly isOnNode: (node: string) => boolean;
+  readonly nodes: readonly string[];
 }
 
 function listFailures(events: readonly ClusterEvent[], parts: readonly string[]): readonly FailedCheck[] {
@@ -73,7 +69,7 @@ function listFailures(events: readonly ClusterEvent[], parts: readonly string[])
         from,
         to: isOpen && isLasting(resource) ? NO_END : to,
         precision: judgePrecision({ isWarmUp, hasEnd: end !== undefined }),
-        isOnNode: name => name === node,
+        nodes: [node],
       }),
     );
 
@@ -90,7 +86,7 @@ function listFailures(events: readonly ClusterEvent[], parts: readonly string[])
       ({ begin, ...period }): FailedCheck => ({
         ...period,
         precision: 'estimate',
-        isOnNode: node => isAboutNode(begin, period.resource, node),
+        nodes: begin.nodes ?? [],
       }),
     ),
   ];
@@ -110,10 +106,10 @@ export function listFailedChecks(
   const stays = addresses.flatMap(address => listStays(events, address));
 
   return listFailures(events, parts)
-    .flatMap(({ resource, isOnNode, ...outage }): readonly Outage[] => {
+    .flatMap(({ resource, nodes, ...outage }): readonly Outage[] => {
       if (!cloned.includes(resource)) return [outage];
       return stays
-        .filter(({ node }) => isOnNode(node))
+        .filter(({ node }) => nodes.includes(node))
         .map(stay => ({
           ...outage,
           from: Math.max(stay.from, outage.from),

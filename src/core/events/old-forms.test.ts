@@ -24,6 +24,13 @@ for (const [weakness, text, subjects] of [
     assert.deepEqual(listWeaknessPeriods([begin, other, end]), [{ begin, end }]);
   });
 
+test('a failed check of 0.9.0 gets the nodes of its sentences, and a later one keeps its own', () => {
+  const text = 'web is not serving on n1: status 500; web is not serving on n2: its check fails';
+  const fact = { kind: 'weakness', weakness: 'serving web', text, subjects: ['web'] };
+  assert.deepEqual(read(fact).nodes, ['n1', 'n2']);
+  assert.deepEqual(read({ ...fact, nodes: ['n3'] }).nodes, ['n3']);
+});
+
 test('a decision of 0.7.0 gets the flag for a second copy by its first reason', () => {
   const decisions = [['web is active on several nodes: n1, n2'], ['its parameters have changed'], []].map(
     reasons => ({ action: 'restart', subjects: ['web'], reasons }),

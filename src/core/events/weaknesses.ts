@@ -9,6 +9,8 @@ export interface Weakness {
   readonly id: string;
   readonly text: string;
   readonly subjects: readonly string[];
+  /** Only for a failed `check-url`, whose id and subjects have no node: where it fails. */
+  readonly nodes?: readonly string[];
   /** The remedy as sentences, or empty. */
   readonly advice: string;
 }

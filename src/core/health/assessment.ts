@@ -48,7 +48,8 @@ function toWeakness(finding: Problem & Finding): Weakness {
 function mergeWeaknesses<Entry extends Weakness>(weaknesses: readonly Entry[]): readonly Entry[] {
   return [...Map.groupBy(weaknesses, ({ id }) => id).values()].flatMap(same => {
     const text = [...new Set(same.map(weakness => weakness.text))].join('; ');
-    return same.slice(0, 1).map(first => ({ ...first, text }));
+    const nodes = [...new Set(same.flatMap(weakness => weakness.nodes ?? []))];
+    return same.slice(0, 1).map(first => ({ ...first, text, ...(first.nodes && { nodes }) }));
   });
 }
 

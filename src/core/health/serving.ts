@@ -116,6 +116,7 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
     weakness: {
       id: identifyNotServing(stripInstanceNumber(copy.id)),
       subjects: [stripInstanceNumber(copy.id)],
+      nodes: [copy.node.name],
     },
     text: describeNotServing(copy),
     details: `It runs, but three checks of its check-url in a row have failed. If the program hangs, run "${formatRestart(status, copy)}".`,

@@ -217,12 +217,13 @@ function recordBegins(
   const { due = [], later = [] } = Object.groupBy(waiting, ({ ageMs, delayMs }) =>
     isAlertDue && ageMs >= Math.min(delayMs, SHARED_ALERT_MS) ? 'due' : 'later',
   );
-  for (const { id, text, subjects, advice } of due)
+  for (const { id, text, subjects, nodes, advice } of due)
     reportFact(turn, {
       kind: 'weakness',
       weakness: id,
       text: toPrintableLine(text),
       subjects,
+      ...(nodes && { nodes }),
       // The alert has a line for each advice, and would get one without any text for a weakness that has no remedy.
       ...(advice !== '' && { advice: toPrintableLine(advice, MAX_ADVICE_LENGTH) }),
     });
