@@ -1,10 +1,6 @@
 /** The page of the recipes, from their definitions. */
 import { listChecks, listInherent } from '../../src/core/crm-language/recipes/conditions.ts';
-import {
-  describeNeed,
-  type Template,
-  type TemplateParameter,
-} from '../../src/core/crm-language/recipes/definition.ts';
+import { describeNeed, type Template } from '../../src/core/crm-language/recipes/definition.ts';
 import { listShownParameters } from '../../src/core/crm-language/recipes/variables.ts';
 import { SCRIPTS } from '../../src/crmsh/commands/script.ts';
 import { escapeText, formatBullets } from './markdown.ts';
@@ -12,7 +8,7 @@ import { escapeText, formatBullets } from './markdown.ts';
 /** A parameter with the same meaning in so many recipes is described once. */
 const MIN_SHARING_RECIPES = 3;
 
-type NamedParameter = readonly [key: string, parameter: TemplateParameter];
+type NamedParameter = ReturnType<typeof listShownParameters>[number];
 
 const formatMeaning = ([key, { help }]: NamedParameter): string => `\`${key}\`: ${escapeText(help)}`;
 
