@@ -2,8 +2,9 @@
 import { updateState } from '../base/turn.ts';
 import { isSameNodeName, type NodeId, type NodeName } from '../model/names.ts';
 import type { Greeting, Node, ProcessKey } from './process-frames.ts';
-import type { State, Turn } from './process-group-state.ts';
+import type { Membership, State, Turn } from './process-group-state.ts';
 import { reportMembership } from './process-reports.ts';
+import { hasMajority } from './votes.ts';
 
 /** An absent node may have returned with another id. */
 export const getMembers = <Payload>({ ringMembers, absentNodes }: State<Payload>): readonly Node[] => [
@@ -42,9 +43,25 @@ export function reportDepartures<Payload>(
   if (!hasRejoined && members.length === membership.members.length) return;
 
   const peers = membership.peers.filter(name => continuing.has(name));
-  // Whether the remaining nodes had quorum is unknown. A majority of them certainly had it.
-  const hadQuorum = membership.quorate && 2 * peers.length > membership.peers.length;
+  const hadQuorum = hasKeptQuorum(membership, peers, { hasRingChanged: isViewOutdated });
   reportMembership(turn, { ...membership, members, peers, quorate: quorate && hadQuorum });
+}
+
+/** Whether the remaining peers had quorum while the others were gone. No greeting has reported that. */
+function hasKeptQuorum(
+  { quorate, peers, configuredNodes }: Membership,
+  remaining: readonly NodeName[],
+  { hasRingChanged }: { readonly hasRingChanged: boolean },
+): boolean {
+  if (!quorate) return false;
+  if (remaining.length === peers.length) return true;
+
+  // Of five nodes, node1 to node3 are peers. While node3 is cut off, it can have quorum with the other two, and start the services.
+  // So two of three former peers prove nothing. They must see a loss of quorum, which rejects their waiting starts.
+  if (hasRingChanged) return hasMajority(remaining, configuredNodes);
+
+  // Only processes have been replaced, and their nodes have kept their votes in the ring.
+  return 2 * remaining.length > peers.length;
 }
 
 /** Records the boot ids of the ring's nodes. Returns those that have another one than before. */

@@ -1,7 +1,7 @@
 /** The numbered invariants of `election.ts` and `process-group.ts`, one step at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCorosync, type Host } from '../../../test/support/machines/fake-corosync.ts';
+import { FakeCorosync, type Host, nodesNamed } from '../../../test/support/machines/fake-corosync.ts';
 import { instant, seconds } from '../base/time.ts';
 import { nodeName } from '../model/names.ts';
 import * as election from './election.ts';
@@ -95,6 +95,33 @@ test('membership 3: a process that missed a message before a new ring is reporte
     ],
   );
 });
+
+for (const [names, hadQuorum] of [
+  ['a b c', true],
+  ['a b c d e', false],
+] as const)
+  test(`membership 3: while c was cut off, a and b ${hadQuorum ? 'had' : 'lacked'} the quorum of ${names}`, () => {
+    const cluster = new FakeCorosync(nodesNamed(...names.split(' ')));
+    const [first, second, third] = cluster.hosts as [Host, Host, Host];
+    cluster.partition([0, 0, 0, 2, 2]);
+    for (const host of [first, second, third]) cluster.start(host);
+    cluster.settle();
+    assert.deepEqual([first.membership?.peers, first.membership?.quorate], [['a', 'b', 'c'], true]);
+    first.memberships.length = 0;
+
+    cluster.send(first);
+    third.inbox = [];
+    cluster.partition([0, 0, 1, 2, 2]);
+    cluster.partition([0, 0, 0, 2, 2]);
+    for (const host of cluster.hosts) host.quorumInbox.shift();
+    cluster.settle();
+
+    assert.deepEqual(listPeers(first), ['a b', 'a b c']);
+    assert.deepEqual(
+      first.memberships.map(({ quorate }) => quorate),
+      [hadQuorum, true],
+    );
+  });
 
 test('membership 4: a silent process is excluded after 15 s, and reports itself as isolated before it rejoins', () => {
   const { cluster, first, second, third, settle } = startCluster();
