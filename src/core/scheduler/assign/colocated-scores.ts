@@ -132,6 +132,7 @@ function followColocation(
     factor: (previous.factor * colocation.score) / INFINITY,
   };
   const added = addSourceScores(resource, table, transfer);
+  // Pacemaker adds these scores to a copy of the table, whose order of nodes can differ.
   if (added !== 'nothing') table.copyCount += 1;
   if (added === 'own') {
     return { ...source, transfer, colocations: listNextColocations(resource, transfer), next: 0 };

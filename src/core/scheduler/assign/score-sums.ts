@@ -145,6 +145,8 @@ export function addScoreSum(
   { colocation, nonnegative }: { readonly colocation: Colocation; readonly nonnegative: boolean },
 ): boolean {
   if (!staysWithinLimits(table, sum, nonnegative)) return false;
+
+  // Added one by one, each term of the sum would count as a copy. The caller counts the first.
   table.copyCount += sum.size - 1;
   const { size } = table;
   for (let index = 0; index < size; index += 1) {

@@ -33,7 +33,11 @@ export class CandidateTable {
   /** Copies of this table, by index in the layout. They replace the shared candidates. */
   #own: (Candidate | undefined)[] | undefined = undefined;
   #changeCallback: (() => void) | undefined = undefined;
-  /** How often Pacemaker has copied this table and its originals. Only `enumerate` depends on it. */
+  /**
+   * How often Pacemaker would have copied this table and its originals. It imitates the order of a hash table, which can change with
+   * each copy, and which decides between nodes with equal scores: see `hash-order.ts`. With a wrong count, a cluster that is adopted
+   * from Pacemaker could place such a resource elsewhere. Only `enumerate` depends on it.
+   */
   copyCount: number;
 
   private constructor(layout: Layout, copyCount = 0) {

@@ -71,8 +71,10 @@ export function isInputInGraph(action: Action, input: Relation): boolean {
   }
 
   if (isUnmanagedStop(action, first)) return false;
+
+  // A required input counts even if it cannot run: the action must then wait for ever. An optional one counts only if the graph has it.
   const isInGraph = (first.flags & (ACTION.alwaysInGraph | ACTION.inGraph)) !== 0;
-  return !is(first, ACTION.optional) || isInGraph || belongsInGraph(first);
+  return !is(first, ACTION.optional) || isInGraph;
 }
 
 function disableUnless(input: Relation, isNeeded: boolean): boolean {

@@ -371,20 +371,31 @@ function applyNestedProbe(related: RelatedActions, input: Relation): number {
   return CHANGED.none;
 }
 
+/** Applies the flags by which an action that cannot run keeps the other one from running. */
 function applyBlocking(related: RelatedActions, input: Relation): number {
   const { second, firstFlags } = related;
   let changed: number = CHANGED.none;
+
+  // No node can mount the file system, or the stop of the old copy cannot run. The database must not start then.
   if (has(input.flags, ORDER.unrunnableFirstBlocks)) {
     if (second.resource !== undefined) {
+      // A clone blocks only the instances that need this first action, so the resource decides.
       changed |= updateSecondAction(related, ORDER.unrunnableFirstBlocks);
     } else if (!has(firstFlags, ACTION.runnable)) {
+      // An action without a resource, such as a shutdown or the boundary of a resource set, must pass the block on.
       const cause = { action: related.first, origin: input.origin };
       changed |= clearClusterActionFlag(second, ACTION.runnable, cause, CHANGED.second);
     }
   }
+
+  // A migration that can only begin would leave its resource between two nodes. It becomes a stop and a real start.
   changed |= updateSecondActionIf(ORDER.unmigratableThenBlocks, related, input);
   changed |= updateSecondActionIf(ORDER.firstElseThen, related, input);
+
+  // A mere sequence blocks nothing. But two interleaved clones need it to order their instances in pairs.
   changed |= updateSecondActionIf(ORDER.ordered, related, input);
+
+  // A one-way order has no flag above, so without this its second resource would start although the first cannot.
   return changed | updateSecondActionIf(ORDER.asymmetric, related, input);
 }
 
