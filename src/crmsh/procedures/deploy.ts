@@ -1,16 +1,15 @@
 /** `service deploy`: its options, its plan, and the choice between a new deployment and one that has begun. */
 
-import { type ProcedureClient, performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
-import { createMarkDeletion } from '../../client/procedure-mark.ts';
-import { DEFAULT_TIMEOUT_MS, runSteps } from '../../client/procedure-runner.ts';
+import { type ProcedureClient, queryDowntimes, queryEvents } from '../../client/procedure.ts';
+import { DEFAULT_TIMEOUT_MS } from '../../client/procedure-runner.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { formatDeployCommand } from '../../core/cib/procedure-records.ts';
 import { findServiceParts } from '../../core/cib/service-parts.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { getPatience, type Write, writeChange } from '../../planning/procedures/aftermath.ts';
-import { done, stop } from '../../planning/procedures/decision.ts';
+import { getPatience, writeChange } from '../../planning/procedures/aftermath.ts';
+import { done } from '../../planning/procedures/decision.ts';
 import { abortDeployment } from '../../planning/procedures/deploy/give-back.ts';
 import { endOverlap } from '../../planning/procedures/deploy/overlap.ts';
 import { listPlannedSteps } from '../../planning/procedures/deploy/planned-steps.ts';
@@ -29,7 +28,7 @@ import {
   readSubject,
   type Subject,
 } from '../../planning/procedures/deploy/subject.ts';
-import { type Runner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
+import { type Runner, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import { ROLL_WATCH_MS } from '../../planning/procedures/watch.ts';
 import {
   MOVE_OPTIONS,
@@ -43,6 +42,7 @@ import {
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
+import { abortProcedure } from './abort.ts';
 import { runDeployment } from './deploy-run.ts';
 import { identifyWork, RollHosts } from './roll-hosts.ts';
 
@@ -230,23 +230,17 @@ function printPlan(session: Session, steps: readonly string[]): true {
   return true;
 }
 
-/** Checks the runner before each attempt: a colleague may continue the deployment at the same time. */
-async function abort({ session, client, hosts }: Context, name: string): Promise<boolean> {
-  const first = await client.readInput();
+async function abort(context: Context, name: string): Promise<boolean> {
+  const { session, client } = context;
   // The service may have been removed meanwhile.
-  const service = findServiceParts(first.cib, name)?.id ?? name;
-  const { touched = [] } = readIfIntact(() => readDeployment(first.cib, service)) ?? {};
+  const service = findServiceParts((await client.readInput()).cib, name)?.id ?? name;
   let warnings: readonly string[] = [];
 
-  const result = await runSteps<{ input: ScheduleInput; running: Runner | undefined }, Write>(client, {
-    observe: async () => {
-      const input = await client.readInput();
-      const { runner } = readIfIntact(() => readDeployment(input.cib, service)) ?? {};
-      return { input, running: runner && (await hosts.mayRun(runner, input)) ? runner : undefined };
-    },
-    decide: ({ input, running }, past) => {
-      if (running !== undefined) return stop(`${describeRunner(service, running)}; end that process first`);
-
+  return abortProcedure(context, {
+    command: formatDeployCommand(service),
+    readProgress: cib => readDeployment(cib, service),
+    describeRunner: runner => describeRunner(service, runner),
+    decide: (input, past) => {
       const situation = {
         input,
         status: readClusterStatus(input),
@@ -264,15 +258,12 @@ async function abort({ session, client, hosts }: Context, name: string): Promise
           : `No deployment of ${service} is unfinished.`;
       return writeChange(input, ending.cib) ?? done(line);
     },
-    perform: action => performWrite(client, action),
+    reportRemains: last => {
+      if (last !== undefined && last.touched.length > 0)
+        session.warn(
+          `the deployment has changed ${last.touched.join(', ')}. That change stays: unless it is good or repaired, a failover there can fail`,
+        );
+      for (const warning of warnings) session.warn(warning);
+    },
   });
-  if (result.outcome !== 'done') return reportResult(session, result);
-
-  await client.request(createMarkDeletion(formatDeployCommand(service)));
-  if (touched.length > 0)
-    session.warn(
-      `the deployment has changed ${touched.join(', ')}. That change stays: unless it is good or repaired, a failover there can fail`,
-    );
-  for (const warning of warnings) session.warn(warning);
-  return reportResult(session, result);
 }

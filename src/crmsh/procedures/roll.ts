@@ -1,7 +1,6 @@
 /** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
 
-import { performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
-import { createMarkDeletion } from '../../client/procedure-mark.ts';
+import { queryDowntimes, queryEvents } from '../../client/procedure.ts';
 import { INTERRUPTED, type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { formatSeconds } from '../../core/base/duration-text.ts';
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
@@ -14,7 +13,7 @@ import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { FailedOperation } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { type Write, writeChange } from '../../planning/procedures/aftermath.ts';
+import { writeChange } from '../../planning/procedures/aftermath.ts';
 import { takeCensus } from '../../planning/procedures/census.ts';
 import {
   describeLastReplicas,
@@ -24,7 +23,7 @@ import {
 import { done, OK, stop } from '../../planning/procedures/decision.ts';
 import { isAwaitedSlot, requireAdmission } from '../../planning/procedures/move-findings.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
-import { formatRunner, readIfIntact, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
+import { formatRunner, type Runner, UnreadableProgress } from '../../planning/procedures/progress-set.ts';
 import {
   describePartialChange,
   findPartlyChangedNode,
@@ -58,6 +57,7 @@ import { queryDurations } from '../cib/plan.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { parseOptions } from '../setup/arguments.ts';
+import { abortProcedure } from './abort.ts';
 import { confirmMoves, readConsent } from './move-findings.ts';
 import { identifyWork, RollHosts } from './roll-hosts.ts';
 import { type RollContext, runRoll } from './roll-turns.ts';
@@ -117,7 +117,7 @@ const hasRunner = async (
   { runner }: Progress,
 ): Promise<boolean> => runner !== undefined && (await hosts.mayRun(runner, input));
 
-const describeRunner = ({ runner }: Progress): string =>
+const describeRunner = (runner: Runner | undefined): string =>
   `process ${runner?.pid} on ${runner?.node} carries out a roll`;
 
 const describePlace = ({ nodes, position, step }: Progress): string =>
@@ -140,7 +140,7 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
   if (start.from !== undefined && start.from !== formatRunner(saved?.runner))
     return session.error(`${start.from} carries out no roll`);
   if (saved !== undefined && start.from === undefined && (await hasRunner(context, input, saved)))
-    return session.error(`${describeRunner(saved)}; "crm cluster roll --wait" follows it`);
+    return session.error(`${describeRunner(saved.runner)}; "crm cluster roll --wait" follows it`);
   if (saved !== undefined && names !== undefined && `${names.toSorted()}` !== `${saved.nodes.toSorted()}`)
     return session.error(
       `a roll of ${saved.nodes.join(', ')} is unfinished; repeat it without -N, or give it up with --abort`,
@@ -360,42 +360,26 @@ async function followRoll(context: RollContext): Promise<boolean> {
   return reportResult(session, INTERRUPTED);
 }
 
-/** Checks the runner before each attempt: a colleague may continue the roll at the same time. */
-async function abortRoll(context: RollContext): Promise<boolean> {
-  const { session, client } = context;
-  let node = '';
-  let last: Progress | undefined;
-  const result = await runSteps<{ input: ScheduleInput; running: Progress | undefined }, Write>(client, {
-    observe: async () => {
-      const input = await client.readInput();
-      const progress = readIfIntact(() => readProgress(input.cib));
-      last = progress ?? last;
-      node = progress?.nodes[progress.position] ?? node;
-      return {
-        input,
-        running: progress && (await hasRunner(context, input, progress)) ? progress : undefined,
-      };
-    },
-    decide: ({ input, running }, { attempts }) => {
-      if (running !== undefined) return stop(`${describeRunner(running)}; end that process first`);
-      const isInStandby = readClusterStatus(input).nodeByName.get(node)?.standby;
+const abortRoll = (context: RollContext): Promise<boolean> =>
+  abortProcedure(context, {
+    command: ROLL_COMMAND,
+    readProgress,
+    describeRunner,
+    decide: (input, { attempts }, last) => {
+      const node = last?.nodes[last.position];
+      const isInStandby = node !== undefined && readClusterStatus(input).nodeByName.get(node)?.standby;
       const rest = isInStandby ? [`${node} stays in standby until "crm node online ${node}".`] : [];
       return (
         writeChange(input, writeProgress(releaseHolds(input.cib), undefined)) ??
         done(...(attempts.length > 0 ? ['The roll is given up.'] : []), 'No roll is unfinished.', ...rest)
       );
     },
-    perform: action => performWrite(client, action),
-  });
-  if (result.outcome === 'done') {
-    await client.request(createMarkDeletion(ROLL_COMMAND));
-    if (last !== undefined) {
-      warnOfChangedNodes(session, last);
+    reportRemains: async last => {
+      if (last === undefined) return;
+      warnOfChangedNodes(context.session, last);
       await markFailures(context, last);
-    }
-  }
-  return reportResult(session, result);
-}
+    },
+  });
 
 /** A colleague who gives the roll up has not seen its output. */
 function warnOfChangedNodes(session: Session, progress: Progress): void {
