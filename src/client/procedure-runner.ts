@@ -147,7 +147,7 @@ async function tryStep<Facts, Action>(
   { attempts, timeoutMs, trouble }: Phase<Action>,
 ): Promise<RunResult | Setback<Action> | undefined> {
   const waiter = new Waiter(context, timeoutMs);
-  const past = { attempts, trouble, waitedMs: waiter.waitedMs };
+  const past = { attempts, trouble, waitedMs: waiter.waitedMs, isWatching: false };
   for (;;) {
     let decision = await decide(await observe(past), past);
     if (decision.kind === 'done') return { outcome: 'done', lines: decision.lines };
@@ -165,6 +165,7 @@ async function tryStep<Facts, Action>(
       }
       decision = AWAIT_WRITERS;
     }
+    past.isWatching ||= decision.isWatch === true;
     const end = await waiter.wait(decision.activity, decision.limitMs);
     if (end !== undefined) return end;
   }

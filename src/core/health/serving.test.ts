@@ -8,6 +8,7 @@ import {
 } from '../../../test/support/clusters/stated-cluster.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { attribute, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
+import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
 import { listHiddenTroubles } from './service-problems.ts';
 import { findNotChecked } from './serving.ts';
@@ -28,6 +29,14 @@ function readStatus(facts: ClusterFacts, note: Readonly<Record<string, string>> 
   const { cib, now } = readStatedCluster(facts);
   return { ...readClusterStatus({ cib: addNote(cib), now }), hasOwnStatus: true };
 }
+
+test('the weakness of a failed check has its node as a field', () => {
+  const resources = `<clone id="c">${formatPrimitive('web', CHECK)}</clone>`;
+  const { present } = assessProblems(
+    readStatus({ resources, history: ['n1 web start', 'n2 web start'] }, NOTE),
+  );
+  assert.deepEqual(present.find(({ id }) => id === 'serving web')?.nodes, ['n1']);
+});
 
 test('one instance that does not serve is a failure of its clone, and keeps its cell', () => {
   const resources = `<clone id="c">${formatPrimitive('web', CHECK)}</clone>`;

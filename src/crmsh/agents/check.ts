@@ -11,7 +11,6 @@ import {
   formatAgent,
   type Problem,
   suggestName,
-  TIMEOUT_ADVICE,
 } from '../../planning/agents/metadata-checks.ts';
 import { listPrimitives, type Primitive } from '../../planning/agents/primitives.ts';
 import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/shared/installed-agents.ts';
@@ -100,8 +99,8 @@ async function reportFindings(
     const name = formatAgent(primitive.agent);
     const check = checks.get(name) ?? (await createCheck(session, primitive));
     checks.set(name, check);
-    for (const { severity, message } of check(primitive)) {
-      if (message.startsWith(TIMEOUT_ADVICE) && measuredIds.includes(primitive.id)) continue;
+    for (const { severity, message, isShortTimeout } of check(primitive)) {
+      if (isShortTimeout && measuredIds.includes(primitive.id)) continue;
       if (severity === 'error' && isStrict) ok = session.error(`${primitive.id}: ${message}`);
       else session.warn(`${primitive.id}: ${message}`);
     }

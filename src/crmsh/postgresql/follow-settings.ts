@@ -28,12 +28,10 @@ import { changeConfiguration } from '../cib/commit.ts';
 import type { Session } from '../session/session.ts';
 import {
   type Answer,
-  AT_START,
   awaitAnswers,
   type Change,
   findDatabase,
   formatAnswers,
-  SILENT,
   type Values,
 } from './settings-answers.ts';
 
@@ -188,7 +186,7 @@ async function trySettings(
 
   const untried = listUntried(answers, change);
   if (untried.length === 0) {
-    const isUnused = change.former.size > 0 && answers.every(({ text }) => text.endsWith(AT_START));
+    const isUnused = change.former.size > 0 && answers.every(({ absence }) => absence === 'stopped');
     if (isUnused) session.warn(`the settings of ${change.id} are untried until a server starts with them`);
     return answers;
   }
@@ -209,7 +207,7 @@ async function trySettings(
 }
 
 const requireAllAnswers = (session: Session, answers: readonly Answer[]): boolean =>
-  answers.every(({ text }) => text !== SILENT) ||
+  answers.every(({ absence }) => absence !== 'silent') ||
   session.error('the change stays, but not each copy has confirmed it');
 
 /** Prints the effect on each node. */

@@ -27,6 +27,8 @@ export interface Answer {
   readonly node: string;
   /** Absent if the copy does not run, or has not answered. */
   readonly report?: SettingsReport | undefined;
+  /** Why there is no report, unless the copy has no settings. */
+  readonly absence?: 'stopped' | 'silent';
   readonly text: string;
 }
 
@@ -52,9 +54,6 @@ function describeEffect(report: SettingsReport, { values }: Change): string {
   return exceptions.join('; ') || 'in effect';
 }
 
-export const AT_START = 'and gets it at its start';
-export const SILENT = 'no answer; see "crm cluster health"';
-
 async function readAnswers(client: ProcedureClient, change: Change): Promise<readonly Answer[]> {
   const status = readClusterStatus(await client.readInput());
   const database = findDatabase(status, change.id);
@@ -66,7 +65,8 @@ async function readAnswers(client: ProcedureClient, change: Change): Promise<rea
   const answers: Answer[] = [];
   for (const { name: node, online } of status.nodes.filter(({ kind }) => kind === 'cluster')) {
     if (!online || !active.includes(node)) {
-      answers.push({ node, text: `${online ? 'runs no copy' : 'offline'}, ${AT_START}` });
+      const text = `${online ? 'runs no copy' : 'offline'}, and gets it at its start`;
+      answers.push({ node, absence: 'stopped', text });
       continue;
     }
 
@@ -74,7 +74,8 @@ async function readAnswers(client: ProcedureClient, change: Change): Promise<rea
     const isAnswer = report?.digest === digest && (report.refusal ?? report.effect) !== undefined;
     // A copy that has had no setting since its start has no report.
     if (report === undefined && Object.keys(settings).length === 0) answers.push({ node, text: 'in effect' });
-    else if (!isAnswer) answers.push({ node, text: SILENT });
+    else if (!isAnswer)
+      answers.push({ node, absence: 'silent', text: 'no answer; see "crm cluster health"' });
     else if (settingsError === undefined)
       answers.push({ node, report, text: describeEffect(report, change) });
     else answers.push({ node, report, text: `no effect before the error in ${settingsError} is corrected` });
@@ -89,7 +90,7 @@ export async function awaitAnswers(
 ): Promise<readonly Answer[]> {
   for (const end = client.elapsedMs() + ANSWER_MS; ; await client.sleep(POLL_MS)) {
     const answers = await readAnswers(client, change);
-    const isComplete = answers.every(answer => answer.text !== SILENT && isFinal(answer));
+    const isComplete = answers.every(answer => answer.absence !== 'silent' && isFinal(answer));
     if (isComplete || client.isInterrupted() || client.elapsedMs() > end) return answers;
   }
 }

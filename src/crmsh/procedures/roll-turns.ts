@@ -17,7 +17,7 @@ import {
   type RollOptions,
 } from '../../planning/procedures/roll/steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
-import { isWatchActivity, MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
+import { MOVE_WATCH_MS } from '../../planning/procedures/watch.ts';
 import { toActionResult } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import type { RollHosts } from './roll-hosts.ts';
@@ -68,7 +68,7 @@ export async function runRoll(
 async function observe(
   { session, client, hosts }: RollContext,
   input: ScheduleInput,
-  { waitedMs, trouble }: Past<RollAction>,
+  { waitedMs, isWatching, trouble }: Past<RollAction>,
   last: RollFacts | undefined,
 ): Promise<RollFacts> {
   const { nodes = [], position = 0, step, runner } = readProgress(input.cib) ?? {};
@@ -76,7 +76,7 @@ async function observe(
   if (node === undefined || step === 'join' || trouble || !hosts.isLocal(runner?.node ?? ''))
     return { input };
   // A watch needs no login each second. It ends with an action, after which the host is read again.
-  if (last?.boot && [...waitedMs.keys()].some(isWatchActivity)) return { ...last, input };
+  if (last?.boot && isWatching) return { ...last, input };
   // A successor reboots this host soon after it has taken over.
   if (waitedMs.size > 0 && !hosts.isLocal(node)) await client.sleep(HOST_POLL_MS);
   const boot = await hosts.readBoot(node);

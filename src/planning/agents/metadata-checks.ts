@@ -8,7 +8,7 @@ import { findOption } from '../../core/model/options/registry.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../core/xml/element.ts';
 import { getName, getTimeout, type Primitive } from './primitives.ts';
 
-export type Problem = Omit<Finding, 'object'>;
+export type Problem = Omit<Finding, 'object'> & { readonly isShortTimeout?: true };
 
 export const createError = (message: string): Problem => ({ severity: 'error', message });
 export const createWarning = (message: string): Problem => ({ severity: 'warning', message });
@@ -112,9 +112,6 @@ function findUnknownOperations({ operations }: Primitive, metadata: XmlElement):
   });
 }
 
-/** The first words of that warning. */
-export const TIMEOUT_ADVICE = 'the timeout';
-
 /** Enough to connect to a running host twice. The agent's advice is for a guest that still boots. */
 export const CONNECTION_TIMEOUT = '15s';
 
@@ -136,7 +133,8 @@ function findShortTimeouts(primitive: Primitive, metadata: XmlElement): readonly
   });
   if (phrases.length === 0) return [];
   const advice = `"configure default-timeouts ${primitive.id}" sets ${phrases.length === 1 ? 'it' : 'them'}`;
-  return [createWarning(`${TIMEOUT_ADVICE} ${[...new Set(phrases)].join('; that ')}; ${advice}`)];
+  const message = `the timeout ${[...new Set(phrases)].join('; that ')}; ${advice}`;
+  return [{ ...createWarning(message), isShortTimeout: true }];
 }
 
 export const isForPromoted = (operation: XmlElement): boolean =>

@@ -3,8 +3,13 @@
 export type Decision<Action> =
   /** `text` is printed first. After a result other than `ok`, the procedure stops, unless the action `mayFail`. */
   | { readonly kind: 'act'; readonly action: Action; readonly text?: string; readonly mayFail?: boolean }
-  /** `activity` completes "waiting for". `limitMs` replaces the time limit of the procedure. */
-  | { readonly kind: 'wait'; readonly activity: string; readonly limitMs?: number }
+  /** `activity` completes "waiting for". `limitMs` replaces the time limit of the procedure. `isWatch`: see `watch.ts`. */
+  | {
+      readonly kind: 'wait';
+      readonly activity: string;
+      readonly limitMs?: number;
+      readonly isWatch?: boolean;
+    }
   /** The facts show the goal. */
   | { readonly kind: 'done'; readonly lines: readonly string[] }
   /** Before the first action, this is a refusal. */
@@ -27,6 +32,8 @@ export interface Past<Action> {
   readonly attempts: readonly Attempt<Action>[];
   /** For each activity, the time that the procedure has waited for it since its last attempt. */
   readonly waitedMs: ReadonlyMap<string, number>;
+  /** One of these waits is a watch. */
+  readonly isWatching?: boolean;
   /** Why the procedure has stopped, while it gives back. */
   readonly trouble?: readonly string[] | undefined;
 }
@@ -47,7 +54,7 @@ export const waitAtMost = (
   { waitedMs }: Past<unknown>,
   activity: string,
   patienceMs: number,
-): Decision<never> | undefined =>
+): (Decision<never> & { readonly kind: 'wait' }) | undefined =>
   (waitedMs.get(activity) ?? 0) < patienceMs
     ? { kind: 'wait', activity, limitMs: Number.POSITIVE_INFINITY }
     : undefined;

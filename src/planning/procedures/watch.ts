@@ -84,9 +84,6 @@ const describeRuns = (runs: readonly Run[]): string =>
     .map(([node, local]) => `${formatNames([...new Set(local.map(({ service }) => service))])} on ${node}`)
     .join(', ');
 
-const WATCH_WORDS = ' to run for ';
-export const isWatchActivity = (activity: string): boolean => activity.includes(WATCH_WORDS);
-
 interface Situation {
   readonly input: ScheduleInput;
   readonly present: Schedule;
@@ -102,14 +99,13 @@ export function requireWatch(
   const passed = listKeysAt(past, 'passed');
   const runs = all.filter(({ key }) => !passed.has(key));
   // A watch always ends with an action, also if a colleague has stopped its services meanwhile.
-  const hasBegun = [...past.waitedMs.keys()].some(isWatchActivity);
-  if ((runs.length === 0 && !hasBegun) || watchMs === 0) return undefined;
+  if ((runs.length === 0 && !past.isWatching) || watchMs === 0) return undefined;
   const watched = runs.map(({ key }) => key);
   const monitors = runs.flatMap(({ monitor }) => monitor ?? []);
   const requested = listKeysAt(past, 'monitor');
   if (!watched.every(key => requested.has(key))) {
-    const wait = waitAtMost(past, `${describeRuns(runs)}${WATCH_WORDS}${formatSeconds(watchMs)}`, watchMs);
-    if (wait !== undefined) return wait;
+    const wait = waitAtMost(past, `${describeRuns(runs)} to run for ${formatSeconds(watchMs)}`, watchMs);
+    if (wait !== undefined) return { ...wait, isWatch: true };
     const request = monitors.length === 0 ? undefined : createMonitorRequest(input, present, monitors);
     return { ...act<WatchAction>({ kind: 'write', request, watched, stage: 'monitor' }), mayFail: true };
   }
