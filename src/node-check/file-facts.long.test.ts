@@ -133,6 +133,13 @@ testFindings(
       /^INFO: node2: \/etc\/shop differs from the folder .* on node1, in a, conf.d\/b, current, new one\n$/,
     ],
     [
+      'a file that is missing in a declared folder, beside further ones',
+      declare('/etc/shop'),
+      FILES,
+      'cd etc/shop; rm conf.d/b; touch one two',
+      /^WARNING: node2: \/etc\/shop lacks files that shop has there on node1: conf.d\/b\n$/,
+    ],
+    [
       'the target of a link in a folder',
       declare('/etc/shop'),
       `${FILES}; ln -s ../../srv/shop etc/shop/app`,

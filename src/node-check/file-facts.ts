@@ -3,7 +3,7 @@
  * a short password, and many accounts can read the CIB. So each digest has a secret key.
  */
 import { createHash, createHmac } from 'node:crypto';
-import { type FolderEntries, type HostFact, MISSING } from '../core/cib/node-checks.ts';
+import { ENTRY_MARK_LENGTH, type FolderEntries, type HostFact, MISSING } from '../core/cib/node-checks.ts';
 import { findRecord, type Location, locate } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import type { NamedPath } from './needs.ts';
@@ -64,7 +64,7 @@ export async function readFileFacts(
   return { fact: { ...common, name, value: MISSING, ...(need === 'optional' && { isOptional: true }) } };
 }
 
-type State = Pick<HostFact, 'value' | 'changed' | 'access' | 'content'>;
+type State = Pick<HostFact, 'value' | 'changed' | 'access' | 'content' | 'entryMarks'>;
 
 async function readState(
   inquiry: Inquiry,
@@ -89,9 +89,23 @@ async function readState(
         note: `the content of ${name} is not compared without /etc/corosync/authkey`,
       }),
     };
-  if (listing !== undefined) return readFolder(inquiry, { name, path, listing, key }, state);
+  if (listing !== undefined) {
+    const folder = await readFolder(inquiry, { name, path, listing, key }, state);
+    // A server's own test shows which files of its folder it needs. A declaration names all of them.
+    if (need !== 'declared' || folder.entries === undefined) return folder;
+    return { ...folder, state: { ...folder.state, entryMarks: markEntries(key, folder.entries) } };
+  }
+
   const content = await readContent(inquiry, path, size);
   return { state: { ...state, ...(content && { content: digest(key, content) }) } };
+}
+
+function markEntries(key: string, entries: FolderEntries): string {
+  const mark = (entry: string): string =>
+    Buffer.from(digest(key, `entry ${entry}`), 'hex')
+      .toString('base64url')
+      .slice(0, ENTRY_MARK_LENGTH);
+  return [...entries.keys()].map(mark).sort().join('');
 }
 
 async function readContent(inquiry: Inquiry, path: string, size: string): Promise<string> {

@@ -64,6 +64,8 @@ const FACT = record(
     /** The digest of a file, or of the files in a folder. */
     content: optional(TEXT),
     isFolder: optional(BOOLEAN),
+    /** For a declared folder: `ENTRY_MARK_LENGTH` characters of a keyed digest of each entry's name. Earlier releases store none. */
+    entryMarks: optional(TEXT),
     /** `MODE OWNER:GROUP`, by name. */
     access: optional(TEXT),
     /** The digest of a name that is stored only where it exists, because it may be a password instead of a path. */
@@ -73,6 +75,8 @@ const FACT = record(
 );
 export const PASSED = 'passed';
 export const MISSING = 'missing';
+/** In Base64, so 24 bits. Beside 1,000 other entries, one in 17,000 missing ones shares its mark with another, and is only a note. */
+export const ENTRY_MARK_LENGTH = 4;
 
 const SERVICE = record(
   {

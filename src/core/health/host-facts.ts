@@ -3,6 +3,7 @@
 import { unreachable } from '../base/assert.ts';
 import { formatList } from '../base/text.ts';
 import {
+  ENTRY_MARK_LENGTH,
   type HostFact,
   type HostFinding,
   MISSING,
@@ -122,6 +123,10 @@ function listFileDifferences(id: string, spare: CheckedFile, active: CheckedFile
     const isNeeded = need !== undefined || (INSTALLED_FILE.test(name) && !spare.fact.isOptional);
     return [isNeeded ? { level: 'warning', text, obstacle: `${name} is missing` } : { level: 'note', text }];
   }
+  if (lacksEntries(spare, active)) {
+    const text = `${name} lacks files that ${id} has there on ${active.name}${nameMissingEntries(spare, active)}`;
+    return [{ level: 'warning', text, obstacle: `files of ${name} are missing` }];
+  }
   if (hasOtherContent(spare, active)) {
     const text = `${name} differs from the ${active.fact.isFolder ? 'folder' : 'file'} that ${id} has on ${active.name}${nameEntries(spare, active)}`;
     return [{ level: 'note', text }];
@@ -140,14 +145,32 @@ function hasOtherContent({ fact, check }: CheckedFile, other: CheckedFile): bool
   return hasDigests && check.contentKeyId === other.check.contentKeyId && fact.content !== other.fact.content;
 }
 
+const splitMarks = (marks: string): ReadonlySet<string> =>
+  new Set(marks.match(new RegExp(`.{${ENTRY_MARK_LENGTH}}`, 'g')));
+
+/** Whether a declared folder has an entry on the active node that it lacks on the spare. */
+function lacksEntries(spare: CheckedFile, active: CheckedFile): boolean {
+  const [present, needed] = [spare.fact.entryMarks, active.fact.entryMarks];
+  if (present === undefined || needed === undefined || !hasOtherContent(spare, active)) return false;
+  return !splitMarks(needed).isSubsetOf(splitMarks(present));
+}
+
+/** The entries that the spare lacks, if both results are fresh. */
+function nameMissingEntries(spare: CheckedFile, active: CheckedFile): string {
+  const [present, needed] = [spare, active].map(({ folders, fact }) => folders?.get(fact.name));
+  if (present === undefined || needed === undefined) return '';
+  return `: ${formatEntries([...needed.keys()].filter(name => !present.has(name)))}`;
+}
+
+const formatEntries = (names: readonly string[]): string =>
+  formatList(names.toSorted()).replace(/\p{C}/gu, '?');
+
 /** The entries in which a folder differs, if both results are fresh. */
 function nameEntries(...files: readonly [CheckedFile, CheckedFile]): string {
   const [left, right] = files.map(({ folders, fact }) => folders?.get(fact.name));
   if (left === undefined || right === undefined) return '';
-  const names = [...new Set([...left.keys(), ...right.keys()])]
-    .filter(name => left.get(name) !== right.get(name))
-    .sort();
-  return `, in ${formatList(names).replace(/\p{C}/gu, '?')}`;
+  const names = [...new Set([...left.keys(), ...right.keys()])];
+  return `, in ${formatEntries(names.filter(name => left.get(name) !== right.get(name)))}`;
 }
 
 const isChangedAfter = ({ changed = 0 }: HostFact, { check }: CheckedNode): boolean =>

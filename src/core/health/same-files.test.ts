@@ -55,3 +55,22 @@ test('a file that differs or is missing on a spare is named once for a group', (
   ]);
   assert.deepEqual(listDifferences(check({}, MISSING)), [`${PATH} is missing, which site has on node1`]);
 });
+
+const listLevels = (...folders: readonly object[]) => {
+  const status = check(...folders.map((folder, i) => ({ isFolder: true, content: `${i}`, ...folder })));
+  return listNodeFindings(status, listCurrentChecks(status)).map(({ level, text }) => `${level} ${text}`);
+};
+
+test('a stored check warns of a file that a spare lacks in a declared folder', () =>
+  assert.deepEqual(listLevels({ entryMarks: 'aaaabbbb' }, { entryMarks: 'aaaaccccdddd' }), [
+    `warning ${PATH} lacks files that site has there on node1`,
+  ]));
+
+for (const [title, spare] of [
+  ['a further file on the spare', { entryMarks: 'aaaabbbb' }],
+  ['a folder whose check has stored no entries', {}],
+] as const)
+  test(`${title} is only a note`, () =>
+    assert.deepEqual(listLevels({ entryMarks: 'aaaa' }, spare), [
+      `note ${PATH} differs from the folder that site has on node1`,
+    ]));
