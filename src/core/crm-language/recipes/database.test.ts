@@ -11,7 +11,9 @@ const CLUSTER = describeTargetCluster(
       `node 1: n1
 primitive volumes ocf:heartbeat:LVM-activate params vgname=data
 primitive files ocf:heartbeat:Filesystem params device=/dev/data/db directory=/srv/db/ fstype=xfs
-primitive pool ocf:heartbeat:ZFS params pool=tank`,
+primitive pool ocf:heartbeat:ZFS params pool=tank
+primitive drbd ocf:linbit:drbd params drbd_resource=r0
+clone mirror drbd meta promotable=true`,
       0,
     ),
   ),
@@ -48,6 +50,11 @@ for (const [title, values, ending] of [
     { storage: 'files', datadir: '/srv/db/data' },
     /\n.* inf: db files\n.* Mandatory: files db\n$/,
   ],
+  [
+    'a disk on the primary of a mirror',
+    { ...DISK, directory: '/var/lib', storage: 'drbd' },
+    /\n.* inf: db mirror:Promoted\n.* Mandatory: mirror:promote db:start\n$/,
+  ],
   ['another agent for its storage', { storage: 'pool' }, / Mandatory: pool db\n$/],
   ['external storage', { storage: 'external' }, /\ngroup db db-ip db-server\n$/],
 ] as const)
@@ -56,3 +63,10 @@ for (const [title, values, ending] of [
       fillNamedTemplate('database', { id: 'db', ip: '192.0.2.9', ...values }, CLUSTER).text,
       ending,
     ));
+
+test('a file system on a mirror follows its primary', () =>
+  assert.match(
+    fillNamedTemplate('filesystem', { id: 'fs', ...DISK, directory: '/srv', storage: 'mirror' }, CLUSTER)
+      .text,
+    /\n.* inf: fs mirror:Promoted\n.* Mandatory: mirror:promote fs:start\n$/,
+  ));

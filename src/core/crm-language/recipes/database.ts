@@ -9,8 +9,9 @@ import {
   ADDRESS_CHECKS,
   DISK,
   DISK_CHECKS,
+  deriveStorage,
   formatFileSystem,
-  formatOnStorage,
+  ON_STORAGE,
   ONLY_THE_CLUSTER_MOUNTS,
   OWN_ADDRESS,
 } from './shared-parts.ts';
@@ -27,7 +28,7 @@ function derive(
   const { directory, storage, datadir = MYSQL_DATA_FOLDER } = Object.fromEntries(values);
   if (directory === undefined && storage === undefined) return failWith(NEEDS_STORAGE);
 
-  // Beside a disk, `storage` is the volume group below it.
+  // Beside a disk, `storage` is the volume group or the mirror below it.
   const resource = storage === EXTERNAL ? undefined : storage;
   const folders = directory === undefined ? resource && cluster?.listMountPoints(resource) : [directory];
   if (typeof folders === 'object' && !folders.some(folder => isInFolder(datadir, folder)))
@@ -36,14 +37,14 @@ function derive(
         ? `${resource} mounts no file system; run the recipe filesystem with storage=${resource} first, and name that one`
         : `the data folder ${datadir} is not on the storage, so it would stay behind in a failover; name one that is, such as datadir=${folders[0]}/mysql`,
     );
-  return { values: resource === undefined ? {} : { resource } };
+  return { values: deriveStorage(resource, cluster) };
 }
 
 const formatDatabase = (members: string): string => `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} log={log} meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
 group {id} ${members}
-${formatOnStorage('{resource}')}`;
+${ON_STORAGE}`;
 
 export const DATABASE: Recipe = {
   title: 'MariaDB or MySQL',
@@ -65,7 +66,7 @@ export const DATABASE: Recipe = {
       ...optional(
         types.ID,
         'Resource of the file system',
-        `without a disk: id of the resource that mounts the data, or ${EXTERNAL} if all nodes see them already`,
+        `id of the resource that provides the disk or mounts the data, or ${EXTERNAL} if all nodes see them already`,
       ),
       isUsual: true,
     },

@@ -1,19 +1,24 @@
 /** The recipe for an NFS server with one exported folder. */
 import { type Failure, failWith } from '../../base/failure.ts';
 import { check } from './conditions.ts';
-import { type Derivation, optional, type Recipe, required } from './definition.ts';
+import { type Derivation, optional, type Recipe, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
-import { ADDRESS, ADDRESS_CHECKS, formatOnStorage, OWN_ADDRESS } from './shared-parts.ts';
+import { ADDRESS, ADDRESS_CHECKS, deriveStorage, ON_STORAGE, OWN_ADDRESS } from './shared-parts.ts';
 
-function derive(values: ReadonlyMap<string, string>): Derivation | Failure {
+function derive(
+  values: ReadonlyMap<string, string>,
+  cluster: TargetCluster | undefined,
+): Derivation | Failure {
   if (values.get('options')?.split(',').includes('async'))
     return failWith(
       'nfsserver cannot use the option async, because a power cut would lose synced writes; leave it out',
     );
-  if (!values.has('state') || values.has('scope')) return { values: {} };
+
+  const storage = deriveStorage(values.get('storage'), cluster);
+  if (!values.has('state') || values.has('scope')) return { values: storage };
 
   // A client reclaims its locks only from a server with the same scope. The address is the same on all nodes, and no other server has it.
-  return { values: { scope: `nfs-${values.get('ip')?.replace(/\W+/g, '-')}` } };
+  return { values: { ...storage, scope: `nfs-${values.get('ip')?.replace(/\W+/g, '-')}` } };
 }
 
 export const NFS_SERVER: Recipe = {
@@ -69,5 +74,5 @@ primitive {id}-export ocf:heartbeat:exportfs params directory={directory} client
   rmtab_backup=none op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
 ${OWN_ADDRESS}
 group {id} {id}-daemon {id}-export {id}-ip
-${formatOnStorage('{storage}')}`,
+${ON_STORAGE}`,
 };

@@ -1,6 +1,6 @@
 /** The parameters, statements and conditions that several recipes have. */
 import { check, type InherentCondition } from './conditions.ts';
-import { optional, type RecipeParameter, required } from './definition.ts';
+import { optional, type RecipeParameter, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
 
 export const ADDRESS = {
@@ -37,10 +37,18 @@ export const formatFileSystem = (id: string): string => `primitive ${id} ocf:hea
   params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true verify-writes=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`;
 
-export const formatOnStorage = (
-  storage: string,
-): string => `colocation {id}-with-${storage} inf: {id} ${storage}
-order {id}-after-${storage} Mandatory: ${storage} {id}`;
+/** Ties a service to its storage, with the values of `deriveStorage`. */
+export const ON_STORAGE = `colocation {id}-with-{base} inf: {id} {base}{base-role}
+order {id}-after-{base} Mandatory: {base}{base-action} {id}{own-action}`;
+
+/** Only the primary of a mirror such as DRBD can be mounted. A tie to the whole clone would put the service beside any instance. */
+export function deriveStorage(storage: string | undefined, cluster: TargetCluster | undefined): types.Values {
+  if (storage === undefined) return {};
+
+  const mirror = cluster?.findPromotable(storage);
+  if (mirror === undefined) return { base: storage, 'base-role': '', 'base-action': '', 'own-action': '' };
+  return { base: mirror, 'base-role': ':Promoted', 'base-action': ':promote', 'own-action': ':start' };
+}
 
 export const DISK_CHECKS = check(
   'taken-disk',

@@ -15,9 +15,10 @@ import {
   ADDRESS,
   ADDRESS_CHECKS,
   DISK_CHECKS,
+  deriveStorage,
   formatCarrierWatch,
   formatFileSystem,
-  formatOnStorage,
+  ON_STORAGE,
   ONLY_THE_CLUSTER_MOUNTS,
   OWN_ADDRESS,
 } from './shared-parts.ts';
@@ -71,7 +72,7 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
   },
   filesystem: {
     title: 'File system',
-    page: 'operating/shared-storage.md#a-web-server-on-a-shared-disk',
+    page: 'operating/shared-storage.md#nfs-on-lvm',
     isPart: true,
     category: 'Storage',
     summary: 'a file system that is mounted on one node',
@@ -84,11 +85,12 @@ export const TEMPLATES: Readonly<Record<string, Recipe>> = {
       storage: optional(
         types.ID,
         'Resource of the volume group',
-        'id of the resource that activates the volume group',
+        'id of the resource that provides the device: a volume group, or a mirror of DRBD',
       ),
     },
     text: `${formatFileSystem('{id}')}
-${formatOnStorage('{storage}')}`,
+${ON_STORAGE}`,
+    derive: (values, cluster) => ({ values: deriveStorage(values.get('storage'), cluster) }),
   },
   lvm: {
     title: 'Volume group',
