@@ -2,19 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { readParts } from '../lab/manual.ts';
-import {
-  findNode,
-  initTwoNodes,
-  SLOW_CLOCK,
-  slowDown,
-  startTwoNodes,
-  testInGuests,
-  waitForAnswer,
-} from './guest-test.ts';
+import { findNode, initTwoNodes, SLOW_CLOCK, testInGuests, waitForAnswer } from './guest-test.ts';
 import type { Guests } from './guests.ts';
 
-const adapt = (script: string): string =>
-  slowDown(script).replace('protocol C;', '$& ping-timeout 100; ping-int 20;');
+const adapt = (script: string): string => script.replace('protocol C;', '$& ping-timeout 100; ping-int 20;');
 
 const [createMirror, copyData, configure, createTable, writeRows, countMissingRows] = readParts(
   'operating/drbd.md',
@@ -46,10 +37,11 @@ async function waitForNewRows(guests: Guests): Promise<void> {
 async function setUpDatabase(guests: Guests): Promise<string> {
   await guests.executeOnAll(createMirror);
   await guests.execute('node1', copyData);
-  await startTwoNodes(guests);
+  await initTwoNodes(guests);
   await guests.execute('node1', configure);
+  await guests.execute('node1', 'crm script run gateway host_list=10.77.0.254 resource=orders');
   await waitForAnswer('the address answers', () => guests.execute('router', 'ping -c 1 10.77.0.140'));
-  const primary = await findNode(guests, 'mariadb');
+  const primary = await findNode(guests, 'orders-server');
   await guests.execute(primary, createTable);
   return primary;
 }
@@ -95,6 +87,7 @@ testInGuests(
     assert.doesNotMatch(status, /Failed Resource Actions/);
   },
   ['mariadb', 'ping'],
+  SLOW_CLOCK,
 );
 
 testInGuests(

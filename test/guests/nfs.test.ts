@@ -15,10 +15,25 @@ import type { Guests } from './guests.ts';
 const CLIENT = 'node3';
 const WRITES_PER_PHASE = 5;
 
-const [prepareServer, prepareDisk, configure, writeNumbers, switchOver, countMissingNumbers] = readParts(
+const [prepareServer, prepareDisk, configure, mountFolder, switchOver] = readParts(
   'operating/shared-storage.md#nfs-on-lvm',
   [],
 ).map(({ commands }) => ['set -e', ...commands].join('\n'));
+
+/** Holds a lock, and writes numbers through the locked file. It records each number that the server has confirmed. */
+const WRITE_NUMBERS = `(
+  flock 3
+  while [ -e writing ] && sleep 1; do
+    number=$((number + 1))
+    echo $number | dd conv=fsync status=none >&3 || exit
+    echo $number
+  done
+) 3>/mnt/numbers >confirmed`;
+
+const COUNT_MISSING_NUMBERS = `set -e
+umount /mnt
+mount -t nfs4 10.77.0.120:/srv/nfs/projects /mnt
+grep -vxFf /mnt/numbers confirmed | wc -l`;
 
 const waitForAddress = (guests: Guests, node: string): Promise<void> =>
   waitForAnswer(`${node} has the address`, () => guests.execute(node, 'ip address | grep 10.77.0.120/'));
@@ -39,7 +54,7 @@ async function expectService(guests: Guests, server: string): Promise<void> {
 }
 
 async function startClient(guests: Guests): Promise<void> {
-  await guests.writeFile('/root/client', writeNumbers.replace('while', '$& [ -e writing ] &&'));
+  await guests.writeFile('/root/client', `${mountFolder}\n${WRITE_NUMBERS}`);
   await guests.execute(
     CLIENT,
     'touch writing confirmed; (sh client; echo "status $?") </dev/null >result 2>&1 &',
@@ -77,7 +92,7 @@ async function loseServer(guests: Guests): Promise<void> {
 async function compareNumbers(guests: Guests): Promise<void> {
   const endClient = 'rm writing; until [ -s result ]; do sleep 1; done; cat result';
   assert.equal(await guests.execute(CLIENT, endClient), 'status 0\n');
-  assert.equal(await guests.execute(CLIENT, countMissingNumbers), '0\n');
+  assert.equal(await guests.execute(CLIENT, COUNT_MISSING_NUMBERS), '0\n');
   assert.doesNotMatch(await guests.execute(CLIENT, 'dmesg'), /lost \d+ locks|reclaim failed/);
   assert.equal(await guests.execute(CLIENT, 'ls -A /mnt'), 'numbers\n');
   console.log(`node1 has all ${await countWrites(guests)} writes`);

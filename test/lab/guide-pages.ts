@@ -25,7 +25,7 @@ async function runPage(hosts: Hosts, type: Type, page: string): Promise<(start: 
     await hosts.succeeds(host, command);
     await waitUntil(
       'the site has moved',
-      async () => ![host, undefined].includes(await cluster.findNodeOf('web')),
+      async () => ![host, undefined].includes(await cluster.findNodeOf('site-server')),
     );
     // The status has the new node while the start still runs.
     await hosts.execute('node1', 'crm_resource --wait');
@@ -41,7 +41,10 @@ export async function runFirstGuide(hosts: Hosts, type: Type): Promise<void> {
   const findOutput = await runPage(hosts, type, 'start/three-servers.md');
   assert.match(findOutput('crm_mon'), /Online: \[ node1 node2 node3 \]/);
   assert.match(findOutput('curl'), /^node\d\nnode3\nnode[12]\n$/);
-  assert.match(findOutput('crm history story'), /node3 was lost.*node3 was fenced.*web started on node[12]/s);
+  assert.match(
+    findOutput('crm history story'),
+    /node3 was lost.*node3 was fenced.*site-server started on node[12]/s,
+  );
 }
 
 /** Follows the first guide, and needs a fourth host. */
@@ -50,7 +53,7 @@ export async function runPageOnNodes(hosts: Hosts, type: Type): Promise<void> {
   assert.match(findOutput('crm cluster join'), /Online: node1, node2, node3, node4\n/);
   assert.match(findOutput('corosync-quorumtool'), /Total votes: +4.*Qdevice/s);
   const status = await new Cluster(hosts).readStatus();
-  assert.match(status, /<resource id="web"[^>]* role="Started"/);
+  assert.match(status, /<resource id="site-server"[^>]* role="Started"/);
   assert.doesNotMatch(status, /<failure |"node4"/);
   assert.deepEqual(hosts.readFencedHosts(), ['node3']);
 }
