@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { readGuide } from '../manual/guides.ts';
 import { LIBVIRT_FILES, prepareMachine } from './libvirt.ts';
 import { readParts } from './manual.ts';
 import { type RemoteCluster, testWithRemotes } from './remote-cluster.ts';
@@ -18,6 +19,8 @@ touch ${file}
 while [ -e ${file} ]; do sleep 0.2; done
 `;
 
+const GUIDE = 'operating/recipes.md#virtual-machines';
+
 const findHoldFile = ({ hosts }: RemoteCluster): string => join(hosts.sharedFolder, 'migrating');
 
 async function followGuide(cluster: RemoteCluster): Promise<void> {
@@ -29,11 +32,15 @@ async function followGuide(cluster: RemoteCluster): Promise<void> {
     'primitive node3 ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s',
   );
   await cluster.waitForNodes('node3');
-  for (const part of readParts('operating/recipes.md#virtual-machines', hosts.names)) {
-    // This guest ignores a request to shut down. With --p2p, libvirtd runs the migration in the place of the agent.
-    const script = part.commands.join(' && ').replace(' params ', '$&force_stop=true migrate_options=--p2p ');
-    await Promise.all(part.hosts.map(host => hosts.execute(host, `${script} && virsh capabilities`)));
-  }
+  const [prepare] = readParts(GUIDE, hosts.names);
+  await hosts.executeOnAll([...prepare.commands, 'virsh capabilities'].join(' && '));
+
+  // This guest ignores a request to shut down. With --p2p, libvirtd runs the migration in the place of the agent.
+  const [recipe] = readGuide(GUIDE);
+  const statement = recipe
+    .replace(' params ', '$&force_stop=true migrate_options=--p2p ')
+    .replace(' meta ', '$&resource-stickiness=100 ');
+  await hosts.execute('node1', `crm configure load update - <<'END'\n${statement}END`);
 }
 
 /** Waits until the cluster is at rest, and requires one copy in the place that the status shows. */

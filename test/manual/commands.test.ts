@@ -11,7 +11,11 @@ import { parseCommandLine } from '../../src/tools/shared/command-line.ts';
 import { PAGES, ROOT, readFile, readPage } from './pages.ts';
 
 /** These pages name what Pacemaker has and this product lacks. */
-const PAGES_OF_DIFFERENCES = ['docs/reference/commands.md', 'docs/reference/differences.md'];
+const PAGES_OF_DIFFERENCES = [
+  'docs/reference/commands.md',
+  'docs/reference/differences.md',
+  'docs/internals/differences.md',
+];
 
 /** Programs that print their own help text. */
 const HELP_TEXTS = { 'pacemaker-demo': 'src/demo/main.ts', sim: 'src/sim/main.ts' };

@@ -56,10 +56,15 @@ function readConstant(place: string): number {
   return multiply(value.split(' * '));
 }
 
-test('the table of limits has the values of the code', () => {
-  const rows = [...PAGES.get('docs/reference/limits.md').matchAll(/^\| (.*?) \| (\d.*?) \|/gm)];
+test('the tables of limits have the values of the code', () => {
+  const tables = ['docs/reference/limits.md', 'docs/internals/limits.md']
+    .map(path => PAGES.get(path))
+    .join('\n');
+  const rows = [...tables.matchAll(/^\| (.*?) \| (\d.*?) \|/gm)];
   assert.deepEqual(
-    rows.map(([, subject, limit]) => [subject, multiply(limit.split(' '))]),
-    Object.entries(CONSTANTS).map(([subject, place]) => [subject, readConstant(place)]),
+    rows.map(([, subject, limit]) => [subject, multiply(limit.split(' '))]).sort(),
+    Object.entries(CONSTANTS)
+      .map(([subject, place]) => [subject, readConstant(place)])
+      .sort(),
   );
 });

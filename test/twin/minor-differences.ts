@@ -1,4 +1,4 @@
-/** The reasons for the accepted differences that docs/reference/differences.md lacks, by their `row`. */
+/** The reasons for the accepted differences that the pages differences.md lack, by their `row`. */
 
 /** Details of records and calls, which only a twin run notices. */
 export const MINOR_DIFFERENCES: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { readDifferences } from '../manual/differences.ts';
 import { ACCEPTED } from './accepted.ts';
 import { MINOR_DIFFERENCES, RELEASE_DIFFERENCES } from './minor-differences.ts';
 import { loadTopics } from './scenario.ts';
@@ -9,7 +9,7 @@ const topics = [...(await loadTopics()).values()];
 const scenarios = topics.flatMap(topic => topic.scenarios);
 
 test('each accepted difference has its reason either in the manual or among the minor differences', () => {
-  const manual = readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
+  const manual = readDifferences();
   const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);
   assert.deepEqual(
     new Set(rows.filter(row => !manual.includes(`\n- **${row}**: `))),

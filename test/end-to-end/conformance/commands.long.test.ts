@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { readDifferences } from '../../manual/differences.ts';
 import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../support/data/reference-data.ts';
 import { Installation } from '../installation.ts';
 import { KNOWN_DIFFERENCES, MINOR_REASONS } from './known-differences.ts';
@@ -55,7 +56,7 @@ test('the commands answer like those of Pacemaker', { skip: skipWithoutConforman
 });
 
 test('each known difference has its reason either in the manual or among the minor ones', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/differences.md'), 'utf8');
+  const manual = readDifferences();
   assert.deepEqual(
     new Set(Object.values(KNOWN_DIFFERENCES).filter(subject => !manual.includes(`\n- **${subject}**: `))),
     new Set(Object.keys(MINOR_REASONS)),
