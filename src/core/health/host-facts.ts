@@ -145,14 +145,16 @@ function hasOtherContent({ fact, check }: CheckedFile, other: CheckedFile): bool
   return hasDigests && check.contentKeyId === other.check.contentKeyId && fact.content !== other.fact.content;
 }
 
-const splitMarks = (marks: string): ReadonlySet<string> =>
-  new Set(marks.match(new RegExp(`.{${ENTRY_MARK_LENGTH}}`, 'g')));
+const splitMarks = (marks: string): readonly string[] =>
+  marks.match(new RegExp(`.{${ENTRY_MARK_LENGTH}}`, 'g')) ?? [];
 
 /** Whether a declared folder has an entry on the active node that it lacks on the spare. */
 function lacksEntries(spare: CheckedFile, active: CheckedFile): boolean {
   const [present, needed] = [spare.fact.entryMarks, active.fact.entryMarks];
   if (present === undefined || needed === undefined || !hasOtherContent(spare, active)) return false;
-  return !splitMarks(needed).isSubsetOf(splitMarks(present));
+
+  const presentMarks = new Set(splitMarks(present));
+  return splitMarks(needed).some(mark => !presentMarks.has(mark));
 }
 
 /** The entries that the spare lacks, if both results are fresh. */
