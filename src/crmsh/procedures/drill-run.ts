@@ -25,6 +25,7 @@ import {
   measurePhases,
 } from '../../planning/procedures/drill/drill.ts';
 import {
+  awaitsDeviceVote,
   type DrillAction,
   type DrillFacts,
   type DrillGoal,
@@ -37,7 +38,7 @@ import { reportResult, toActionResult } from '../cib/client.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { type Operation, type RunOptions, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
-import { queryVotes } from './votes.ts';
+import { queryDeviceVote, queryVotes } from './votes.ts';
 
 export interface DrillSetting extends DrillGoal {
   readonly session: Session;
@@ -93,15 +94,16 @@ export class DrillRun {
     return events;
   }
 
-  async #observe({ attempts }: Past<DrillAction>): Promise<DrillFacts> {
-    const { session, client } = this.#setting;
-    const isFirst = attempts.length === 0;
+  async #observe(past: Past<DrillAction>): Promise<DrillFacts> {
+    const { session, client, drill } = this.#setting;
+    const isFirst = past.attempts.length === 0;
+    const hasDeviceVote = (isFirst || awaitsDeviceVote(past)) && (await queryDeviceVote(session, drill.node));
     const keepsQuorum = isFirst ? await queryVotes(session) : () => undefined;
     const startsAtBoot = isFirst ? undefined : await this.#pollHost();
     const events = await this.#readEvents();
     if (isFirst) this.#lastOrder = events.at(-1)?.order ?? 0;
     // The CIB is read last, so that it has the effects of these events.
-    return { keepsQuorum, startsAtBoot, events, input: await client.readInput() };
+    return { keepsQuorum, hasDeviceVote, startsAtBoot, events, input: await client.readInput() };
   }
 
   async #pollHost(): Promise<boolean | undefined> {

@@ -76,6 +76,29 @@ for (const [title, situation, expected] of [
 ] as const)
   test(`a drill ${title}`, () => assert.match(continueDrill(situation), expected));
 
+test('a drill ends only when its node has the vote of the quorum device again', () => {
+  const goal = { drill: plan({}), staysMoved: true, timeoutMs: 1000 };
+  const observe = (hasDeviceVote: boolean) => ({
+    ...CONTEXT,
+    input: { cib: IDLE, now },
+    events: [],
+    hasDeviceVote,
+  });
+  const decide = ({ hadVote, hasVote, waitedMs = 0 }) => {
+    const { action } = decideDrill(observe(hadVote), goal, recall([]));
+    const past = {
+      attempts: [{ action, result: { kind: 'ok' } }, ...recall(['report', 'connect']).attempts],
+      waitedMs: new Map([['the vote of the quorum device for b', waitedMs]]),
+    };
+    return describe(decideDrill(observe(hasVote), goal, past));
+  };
+
+  assert.equal(decide({ hadVote: true, hasVote: false }), 'wait: the vote of the quorum device for b');
+  assert.match(decide({ hadVote: true, hasVote: false, waitedMs: 120_000 }), /^stop: b has no vote/);
+  assert.equal(decide({ hadVote: true, hasVote: true }), 'record');
+  assert.equal(decide({ hadVote: false, hasVote: false }), 'record');
+});
+
 test('a failed drill clears only the failure that it has caused', () => {
   const cornered = load(IDLE, `${ONLY_ON_B}; ${WEB} meta migration-threshold=1`);
   const giveBack = (cib: XmlElement) =>

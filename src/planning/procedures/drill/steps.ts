@@ -7,6 +7,7 @@ import { stripInstanceNumber } from '../../../core/model/names.ts';
 import { hasPart } from '../../../core/report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import type { FailedOperation } from '../../../core/status/cluster-status.ts';
+import { lacksDeviceVote } from '../../../core/status/voters.ts';
 import { idOf } from '../../../core/xml/element.ts';
 import { decideAftermath, getPatience, type Write } from '../aftermath.ts';
 import { listOutages, takeCensus } from '../census.ts';
@@ -42,6 +43,8 @@ export interface DrillFacts {
   /** The events since the confirmation. */
   readonly events: readonly ClusterEvent[];
   readonly keepsQuorum: DrillContext['keepsQuorum'];
+  /** Whether Corosync counts the vote of a quorum device for the node. Read before the fault, and while `awaitsDeviceVote`. */
+  readonly hasDeviceVote?: boolean;
   /** Present if the node is offline, and its host answers. */
   readonly startsAtBoot?: boolean | undefined;
 }
@@ -49,7 +52,12 @@ export interface DrillFacts {
 export type DrillAction =
   | Write
   | SwitchoverRequest
-  | { readonly kind: 'fault'; readonly time: number; readonly fencingAction: 'off' | 'reboot' }
+  | {
+      readonly kind: 'fault';
+      readonly time: number;
+      readonly fencingAction: 'off' | 'reboot';
+      readonly hadDeviceVote: boolean;
+    }
   | { readonly kind: 'report'; readonly knownFailures: readonly string[] }
   /** `connect` tests the addresses that have moved. `measure` takes the times for the report. `record` enters the drill into the history as passed. */
   | { readonly kind: 'end-fault' | 'cleanup' | 'start' | 'connect' | 'measure' | 'record' };
@@ -95,6 +103,7 @@ export function decideDrill(facts: DrillFacts, goal: DrillGoal, past: Past<Drill
   return (
     requireCleanup(situation) ??
     requireNode(situation) ??
+    requireDeviceVote(situation) ??
     (activity === undefined ? undefined : waitFor(activity)) ??
     testAddresses(situation) ??
     moveBack(situation) ??
@@ -125,14 +134,17 @@ function testAddresses(situation: Situation): Next | undefined {
 }
 
 /** The question may have been open for minutes. */
-function decideFault({ input, drill, keepsQuorum, present }: Situation): Next {
+function decideFault({ input, drill, keepsQuorum, hasDeviceVote = false, present }: Situation): Next {
   const again = planDrill(input, drill, { durations: {}, detectionMs: undefined, keepsQuorum });
   if ('refusals' in again) return stop(...again.refusals);
   const listEffects = ({ plan }: Drill): string => `${plan.effects.map(({ text }) => text).sort()}`;
   if (listEffects(again) !== listEffects(drill))
     return stop('the cluster has changed since the plan; repeat the command to see the new one');
   const fencingAction = present.status.options.fencingAction === 'off' ? 'off' : 'reboot';
-  return act({ kind: 'fault', time: input.now, fencingAction }, describeFault(drill));
+  return act(
+    { kind: 'fault', time: input.now, fencingAction, hadDeviceVote: hasDeviceVote },
+    describeFault(drill),
+  );
 }
 
 /** The events of the node from its first join after a fencing. */
@@ -190,6 +202,24 @@ function requireNode(situation: Situation): Next | undefined {
     );
   return (
     once(situation, { kind: 'start' }, startsAtBoot ? undefined : `start the cluster on ${name}`) ?? wait
+  );
+}
+
+/** Whether the failover has passed, on a node that had the vote of a quorum device. Until then, Corosync is busy with the fault. */
+export const awaitsDeviceVote = ({ attempts }: Past<DrillAction>): boolean =>
+  attempts.some(({ action }) => action.kind === 'fault' && action.hadDeviceVote) &&
+  attempts.some(({ action }) => action.kind === 'report');
+
+/** A node can join before its client of the quorum device has connected. Until then, the loss of the other node would stop all services. */
+function requireDeviceVote({ drill, present, past, hasDeviceVote }: Situation): Next | undefined {
+  if (!awaitsDeviceVote(past)) return undefined;
+
+  // The health reads an attribute of the node, which follows Corosync.
+  const node = present.status.nodeByName.get(drill.node);
+  if (hasDeviceVote && !(node && lacksDeviceVote(node))) return undefined;
+  return (
+    waitAtMost(past, `the vote of the quorum device for ${drill.node}`, READY_MS) ??
+    stop(`${drill.node} has no vote from the quorum device; check corosync-qdevice there`)
   );
 }
 
