@@ -116,7 +116,7 @@ export async function performOnNodes(
   const movesFiles = operation.kind === 'install-node' || operation.kind === 'uninstall-node';
   const notes = results.flatMap(({ output }, i) =>
     movesFiles && output.trim() !== ''
-      ? `${hosts[i]?.name}: the files of the previous cluster are now in ${output.trim()}`
+      ? `${hosts[i]?.name}: the former files of Corosync and Pacemaker are now in ${output.trim()}`
       : [],
   );
   return { ...judgeResults(hosts, results, purpose), notes };
