@@ -48,6 +48,12 @@ const RECOMMENDATIONS = [
 ];
 
 /**
+ * On Debian 13, `fence-agents` installs a package for each agent, with the libraries of all clouds. So only the agent for IPMI is
+ * recommended there. The alternative serves Debian 12, and keeps `apt autoremove` from deleting the agents of an existing cluster.
+ */
+const FENCE_AGENTS = 'fence-agents-ipmilan | fence-agents';
+
+/**
  * Node.js does not start without it, and a lean host can lack it. With `Depends` alone, `dpkg -i` would replace the programs of a
  * running node before it reports that.
  */
@@ -56,7 +62,7 @@ const PRE_DEPENDS = `Pre-Depends: ${LIBRARIES['libatomic.so.1']}`;
 const RELATIONS: Readonly<Record<Role, string>> = {
   cluster: `${PRE_DEPENDS}
 Depends: ${DEPENDENCIES.join(', ')}
-Recommends: ${RECOMMENDATIONS.join(', ')}, fence-agents, bzip2
+Recommends: ${RECOMMENDATIONS.join(', ')}, ${FENCE_AGENTS}, bzip2
 Provides: ${formatProvided(listAliases('cluster', 'deb'))}
 Conflicts: ${CONFLICTS}
 Replaces: ${listAliases('cluster', 'deb').join(', ')}`,
