@@ -93,7 +93,14 @@ test('a node that has missed a value cannot replace it by a sync', async context
     /^error: ERROR: a has missed the new value of .*db\/passwd, .* run it on b/,
   );
 
-  writeFileSync(list, 'b\n');
+  const secondList = join(folder, 'secrets/db/token.missed');
+  writeFileSync(secondList, 'a\n');
+  assert.match(
+    await cibsecret('sync'),
+    /value of \S*db\/passwd, \S*db\/token, which .* set those values again/,
+  );
+
+  for (const path of [list, secondList]) writeFileSync(path, 'b\n');
   assert.match(await cibsecret('sync'), /^ok: /);
   assert.equal(existsSync(list), false);
 });

@@ -24,7 +24,7 @@ import {
   type SecretHost,
 } from './shared/copy-secrets.ts';
 import { formatHelp } from './shared/help.ts';
-import { findMissedSecret, listMissLists, nameMissList, recordMisses } from './shared/missed-secrets.ts';
+import { listMissedSecrets, listMissLists, nameMissList, recordMisses } from './shared/missed-secrets.ts';
 import { withCluster } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
@@ -309,12 +309,11 @@ async function deleteSecret(secret: Secret): Promise<void> {
 }
 
 async function copyAllSecrets({ store, otherStores, hosts, localNode, report }: Secret): Promise<void> {
-  const missed = await findMissedSecret(hosts, store, localNode);
-  if (missed !== undefined)
-    throw new ToolError(
-      'error',
-      `${localNode} has missed the new value of ${missed.path}, which this command would replace; run it on ${missed.host}, or set that value again`,
-    );
+  const refusals = (await listMissedSecrets(hosts, store, localNode)).map(
+    ({ host, paths }) =>
+      `${localNode} has missed the new value of ${paths.join(', ')}, which this command would replace; run it on ${host}, or set ${paths.length === 1 ? 'that value' : 'those values'} again`,
+  );
+  if (refusals.length > 0) throw new ToolError('error', refusals.join('\n'));
 
   for (const other of otherStores) replaceStore(other, store);
   if (hosts.length > 0) report.line(`INFO: syncing ${store.folder} to ${formatHosts(hosts)} ...`);

@@ -32,21 +32,29 @@ export async function recordMisses(
 export const listMissLists = (store: SecretStore): readonly string[] =>
   listFiles(store).filter(path => path.endsWith(SUFFIX));
 
-/** The first host that has a value which `node` has missed, with the path of that value. */
-export async function findMissedSecret(
+interface MissedSecrets {
+  readonly host: string;
+  readonly paths: readonly string[];
+}
+
+/** The values that `node` has missed. Each is listed once, under the first host that has it. */
+export async function listMissedSecrets(
   hosts: readonly SecretHost[],
   { folder }: SecretStore,
   node: string,
-): Promise<{ readonly host: string; readonly path: string } | undefined> {
+): Promise<readonly MissedSecrets[]> {
   const script = `grep -rlxF --include='*${SUFFIX}' -e ${quoteForShell(node)} ${quoteForShell(folder)}`;
   const answers = await Promise.all(
     hosts.flatMap(({ name, addresses }) =>
       addresses.map(async host => ({ name, result: await runCommand({ host, script }) })),
     ),
   );
-  const { name, result } = answers.find(answer => answer.result.status === 0) ?? {};
-  const [list] = result?.output.split('\n') ?? [];
-  return name === undefined || list === undefined
-    ? undefined
-    : { host: name, path: list.slice(0, -SUFFIX.length) };
+
+  const hostByPath = new Map<string, string>();
+  for (const { name, result } of answers.filter(answer => answer.result.status === 0)) {
+    const lists = result.output.split('\n').filter(line => line.endsWith(SUFFIX));
+    for (const list of lists.toSorted()) hostByPath.getOrInsert(list.slice(0, -SUFFIX.length), name);
+  }
+  const groups = Map.groupBy(hostByPath, ([, host]) => host);
+  return [...groups].map(([host, entries]) => ({ host, paths: entries.map(([path]) => path) }));
 }
