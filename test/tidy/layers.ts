@@ -7,7 +7,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'core/xml': ['core/base'],
   'core/model': ['core/base'],
   'core/cib': ['core/base', 'core/xml', 'core/model'],
-  'core/previous-release': ['core/xml', 'core/model', 'core/cib'],
+  'core/previous-release': ['core/xml', 'core/model', 'core/cib', 'core/postgresql'],
   'core/operation-history': ['core/base', 'core/xml', 'core/model', 'core/cib'],
   'core/status': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/operation-history'],
   'core/transition': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/operation-history'],

@@ -4,6 +4,7 @@ import { sectionOf } from '../cib/sections.ts';
 import { listUnitParameters } from '../cib/unit-parameters.ts';
 import { isTimerAgent } from '../model/jobs.ts';
 import { PROTOCOL_VERSION } from '../model/version.ts';
+import { SITE_PARAMETER } from '../postgresql/attributes.ts';
 import { attribute, child, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
 
 /** The agents of the provider `pacemaker` that 0.9.0 lacks. A node that cannot stop a resource without its agent is fenced. */
@@ -73,8 +74,6 @@ function listNewVariables(before: XmlElement, after: XmlElement): readonly Misre
     .filter(({ id, name }) => !former.has(`${id} ${name}`))
     .map(({ id, name }) => ({ object: id, mistake: `would start the unit without ${name}` }));
 }
-
-const SITE_PARAMETER = 'site_attribute';
 
 const hasSiteParameter = (resource: XmlElement): boolean =>
   attribute(resource, 'type') === 'PostgreSQL' &&
