@@ -22,7 +22,7 @@ const indexTemplateUsers = memoize((resources: XmlElement): ReadonlyMap<string, 
   for (const top of resources.children)
     for (const xml of walk(top)) {
       const template = attribute(xml, 'template');
-      if (template !== undefined) users.set(template, [...(users.get(template) ?? []), top]);
+      if (template !== undefined) users.getOrInsert(template, []).push(top);
     }
   return users;
 });

@@ -63,14 +63,14 @@ export function findNeededVolumes(cib: XmlElement): ReadonlyMap<string, readonly
     stages.flatMap((stage, i) => stage.map(first => ({ first, later: stages[i + 1] ?? [] }))),
   );
   const byFirst = Map.groupBy(steps, ({ first }) => first);
-  const needed = new Map<string, readonly string[]>();
+  const needed = new Map<string, string[]>();
   for (const volume of volumes) {
     const reached = new Set([volume]);
     for (const id of reached)
       for (const next of (byFirst.get(id) ?? []).flatMap(({ later }) => later)) reached.add(next);
 
     reached.delete(volume);
-    for (const id of reached) needed.set(id, [...(needed.get(id) ?? []), volume]);
+    for (const id of reached) needed.getOrInsert(id, []).push(volume);
   }
   return needed;
 }

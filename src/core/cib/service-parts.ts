@@ -159,9 +159,7 @@ function classifyTop(cib: XmlElement, top: XmlElement): TopKind {
 }
 
 function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, ...items: readonly Item[]): void {
-  const list = lists.get(key) ?? [];
-  list.push(...items);
-  lists.set(key, list);
+  lists.getOrInsert(key, []).push(...items);
 }
 
 /** `owners` has the main resource of the service of each main resource and address, and `addresses` those of each service. */

@@ -338,7 +338,7 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
   }
 
   // Rule 2: Corosync reports quorum to each node at another time. Only the greetings give all nodes the same result.
-  const quorate = [...compatible.values()].every(greeting => greeting.quorate);
+  const quorate = compatible.values().every(greeting => greeting.quorate);
   if (quorate && isSearching(turn)) return;
 
   if (phase === 'reconnecting') {

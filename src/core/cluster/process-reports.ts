@@ -47,9 +47,7 @@ export function logRefused<Payload>(
   if (member === undefined || greetings.size === compatible.size) return;
 
   const refused = new Set(turn.state.refused);
-  const outdated = [...greetings.values()].find(
-    ({ protocol }) => protocol.version < turn.env.protocol.oldest,
-  );
+  const outdated = greetings.values().find(({ protocol }) => protocol.version < turn.env.protocol.oldest);
   const remedy =
     outdated === undefined
       ? 'Install the same release on all nodes'
@@ -58,7 +56,7 @@ export function logRefused<Payload>(
   for (const [key, { incarnation, node, protocol }] of greetings) {
     if (compatible.has(key) || refused.has(incarnation)) continue;
     refused.add(incarnation);
-    const namesake = [...compatible.values()].find(other => isSameNodeName(other.node.name, node.name))?.node;
+    const namesake = compatible.values().find(other => isSameNodeName(other.node.name, node.name))?.node;
     const reason =
       namesake !== undefined && namesake.id !== node.id
         ? `the nodes with the ids ${node.id} and ${namesake.id} have this name. Give each node its own name in corosync.conf`

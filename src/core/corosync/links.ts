@@ -44,7 +44,7 @@ export function changeLink(document: Section, link: number, { addresses, options
   const changed = changeSections(document, 'nodelist.node', (node, index) =>
     addresses.has(index) ? changeSetting(node, `ring${link}_addr`, addresses.get(index)) : node,
   );
-  const needsSection = findInterface(document, link) === undefined && [...options.values()].some(Boolean);
+  const needsSection = findInterface(document, link) === undefined && options.values().some(Boolean);
   const createInterface = (indentation: string): Section =>
     changeSetting(createSection('interface', [], indentation), 'linknumber', String(link));
   const base = changeSections(changed, 'totem', (totem, index) =>

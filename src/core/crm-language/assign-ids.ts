@@ -136,7 +136,7 @@ function pairElements(element: XmlElement, old: XmlElement, oldElements: Map<Xml
     const candidates = new Map<string, XmlElement[]>();
     for (const oldChild of unpairedOld) {
       const key = getKey(oldChild);
-      if (key !== undefined) candidates.set(key, [...(candidates.get(key) ?? []), oldChild]);
+      if (key !== undefined) candidates.getOrInsert(key, []).push(oldChild);
     }
     for (const child of unpaired) {
       const key = getKey(child);

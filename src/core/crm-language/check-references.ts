@@ -65,7 +65,7 @@ function createIndex(objects: readonly CrmObject[]): IdIndex {
   const containers = new Map<string, string[]>();
   const elements = new Set<string>();
   for (const object of objects) {
-    for (const id of getMemberIds(object)) containers.set(id, [...(containers.get(id) ?? []), object.id]);
+    for (const id of getMemberIds(object)) containers.getOrInsert(id, []).push(object.id);
     for (const element of walk(object.element)) {
       if (!isReference(element)) elements.add(idOf(element) ?? '');
     }

@@ -145,7 +145,7 @@ export class ObjectTable {
 }
 
 function addIndex(indexes: Map<string, Set<number>>, key: string, index: number): void {
-  indexes.set(key, (indexes.get(key) ?? new Set()).add(index));
+  indexes.getOrInsert(key, new Set()).add(index);
 }
 
 /** The objects, and all that repeated calls of `listNext` reach from them. */

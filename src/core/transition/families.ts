@@ -66,8 +66,7 @@ export class Families {
   }
 
   #addMember(set: string | undefined, member: string | undefined): void {
-    if (set !== undefined && member !== undefined)
-      this.#members.set(set, (this.#members.get(set) ?? new Set<string>()).add(member));
+    if (set !== undefined && member !== undefined) this.#members.getOrInsert(set, new Set()).add(member);
   }
 
   #connect(ids: readonly string[]): void {

@@ -97,7 +97,7 @@ export class NodeLinks {
   }
 
   #addReader(family: string, name: string): void {
-    this.#readers.set(family, (this.#readers.get(family) ?? new Set<string>()).add(name));
+    this.#readers.getOrInsert(family, new Set()).add(name);
   }
 }
 

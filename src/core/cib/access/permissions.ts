@@ -139,10 +139,7 @@ export function selectPermittedElements(
     // The target of such a permission is unknown, so it denies everything.
     if (kind === 'deny' && !selection.ok && selection.isBeyondLimit) return new Map();
     const matches: readonly Match[] = selection.ok ? selection.matches : [];
-    for (const { element } of matches) {
-      const kinds = selected.get(element) ?? new Set();
-      selected.set(element, kinds.add(kind));
-    }
+    for (const { element } of matches) selected.getOrInsert(element, new Set()).add(kind);
   }
   return selected;
 }

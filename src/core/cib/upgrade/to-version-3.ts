@@ -114,7 +114,7 @@ function moveDefaults(cib: XmlElement): XmlElement {
       const value = convertValue(destination, attribute(pair, 'value') ?? '');
       if (value === undefined) return false;
       const movedPair = withAttributes(pair, { name: destination.name, value });
-      movedPairs.set(destination.section, [...(movedPairs.get(destination.section) ?? []), movedPair]);
+      movedPairs.getOrInsert(destination.section, []).push(movedPair);
       return false;
     });
     return remainingPairs.length === element.children.length

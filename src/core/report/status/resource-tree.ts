@@ -187,9 +187,7 @@ function stoppedLines(
   for (const node of nodes) {
     const reason = findFailedProbe(status, clone, node.name);
     const state = reason === undefined ? defaultState : `Stopped (${reason})`;
-    const names = groups.get(state) ?? [];
-    groups.set(state, names);
-    names.push(node.name);
+    groups.getOrInsert(state, []).push(node.name);
   }
   return [...groups.keys()]
     .sort()

@@ -101,7 +101,7 @@ function findSources(
       for (const next of getSuccessors(cluster).get(action) ?? []) later.add(next);
       const { resource } = action;
       if (resource !== undefined && resource !== source.resource && isChange(action))
-        awaited.set(resource, (awaited.get(resource) ?? new Set<Action>()).add(source));
+        awaited.getOrInsert(resource, new Set()).add(source);
     }
   }
   return awaited;

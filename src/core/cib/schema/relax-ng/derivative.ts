@@ -87,8 +87,7 @@ const attributeContents = new WeakMap<Pattern, Map<string, readonly Pattern[]>>(
 
 /** The contents of all attributes in the pattern that have this name. */
 function findAttributeContents(pattern: Pattern, name: string): readonly Pattern[] {
-  const known = attributeContents.get(pattern) ?? new Map<string, readonly Pattern[]>();
-  attributeContents.set(pattern, known);
+  const known = attributeContents.getOrInsertComputed(pattern, () => new Map());
   const contents = known.get(name) ?? [...new Set(computeAttributeContents(pattern, name))];
   if (known.size < MAX_CACHED_DERIVATIVES) known.set(name, contents);
   return contents;
