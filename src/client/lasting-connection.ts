@@ -10,7 +10,7 @@ import { SocketConnection, type SocketConnectionOptions } from './socket-connect
 import { UnixStream } from './unix-stream.ts';
 
 const RESTART_TIMEOUT_MS = 60_000;
-/** After its deadline, a tool still reads what is pending, or withdraws its request. */
+/** After its deadline, a tool still reads a pending reply, or withdraws its request. */
 const LAST_REPLY_MS = 1000;
 const POLL_MS = 50;
 const POLLS_PER_CHECK = 20;

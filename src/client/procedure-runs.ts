@@ -54,7 +54,7 @@ export class ProcedureRuns {
     const entry = this.#entries.get(id);
     const downtimes = entry?.measureAgain?.(events);
 
-    // The record drops its oldest events, and can be behind the one that the procedure has read.
+    // This copy of the event history can lack old events, or be behind the procedure's copy. Then it shows fewer downtimes.
     if (entry !== undefined && downtimes?.length === entry.run.downtimes.length)
       entry.run = { ...entry.run, downtimes: showDowntimes(downtimes) };
     return entry?.run;

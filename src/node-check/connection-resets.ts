@@ -1,4 +1,4 @@
-/** What `reset-connections` needs on a host. The stop of an address succeeds without it, so nothing else shows the lack. */
+/** The needs of `reset-connections` on a host. The stop of an address succeeds without them, so nothing else shows the lack. */
 
 import { lookUp } from '../core/base/table.ts';
 import { isTrue } from '../core/model/boolean.ts';

@@ -1,4 +1,4 @@
-/** What a service needs between the hosts: logins, names and accounts. */
+/** The needs of a service between the hosts: logins, names and accounts. */
 
 import { splitLines } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';

@@ -1,5 +1,5 @@
 /**
- * Narrows the services of a host down to those that can matter for a copy. Reading a whole unit costs a process, and a host has 50 to 200 services.
+ * Selects the services of a host that can matter for a copy. Reading a whole unit costs a process, and a host has 50 to 200 services.
  * One `systemctl show` has an *outline* of each. A service is left out only if its outline proves that it has no part in the start of a server.
  */
 import { runSystemctl } from '../agents/systemd.ts';

@@ -57,7 +57,7 @@ export interface ProcedureRecord {
   readonly state: 'running' | 'stopped' | 'abandoned';
   /** A sentence without its full stop. */
   readonly text: string;
-  /** Sentences: what an administrator can do. */
+  /** Advice for an administrator, as sentences. */
   readonly details: string;
 }
 

@@ -27,11 +27,11 @@ import { sectionOf } from './sections.ts';
 export interface ServiceParts {
   /** Its main resource. */
   readonly id: string;
-  /** The addresses outside the main resource, also those that it shares. */
+  /** The addresses outside the main resource, also the shared addresses. */
   readonly addresses: readonly string[];
-  /** Those that no other service uses. */
+  /** The addresses that no other service uses. */
   readonly companions: readonly string[];
-  /** Those that name only these resources. */
+  /** The constraints that name only these resources. */
   readonly constraints: readonly string[];
 }
 

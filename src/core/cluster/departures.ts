@@ -64,7 +64,7 @@ function hasKeptQuorum(
   return 2 * remaining.length > peers.length;
 }
 
-/** Records the boot ids of the ring's nodes. Returns those that have another one than before. */
+/** Records the boot ids of the ring's nodes. Returns the nodes whose boot id has changed. */
 function updateBoots<Payload>(
   turn: Turn<Payload>,
   next: ReadonlyMap<ProcessKey, Greeting>,

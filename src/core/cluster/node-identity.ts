@@ -1,5 +1,5 @@
 /**
- * Who a node is. Corosync identifies a node by its id; daemons, constraints and fence devices use its name. Rules:
+ * The identity of a node. Corosync identifies a node by its id; daemons, constraints and fence devices use its name. Rules:
  *
  * 1. The id is `nodeid` in the node list. Without one, it is the IPv4 address of link 0 as a number.
  * 2. The name is `name` in the node list, else the address of link 0 if that is a name, else the host's name. Only the node

@@ -33,7 +33,7 @@ export const compareEvents = (left: ClusterEvent, right: ClusterEvent): number =
 
 interface Merge {
   readonly record: EventRecord;
-  /** Also those that have replaced a later event with their id. */
+  /** Also the events that have replaced a later event with their id. */
   readonly added: readonly ClusterEvent[];
   readonly replacedIds: ReadonlySet<string>;
 }

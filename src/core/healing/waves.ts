@@ -64,7 +64,7 @@ function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): S
 export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
   const { status } = plan;
 
-  // A planned or running action of the family can still change what the attempt would do. A service without failures has nothing to clear.
+  // A planned or running action of the family can still change the effect of the attempt. A service without failures has nothing to clear.
   const services = new Map(listFailedServices(plan).map(service => [service.id, service]));
   const idle = retries.flatMap(retry => {
     const service = services.get(retry.id);
@@ -127,7 +127,7 @@ function selectWave(
     const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;
     if (!hasRoom) continue;
 
-    // The outcome of an attempt changes what that of a relative would do, so a family has one attempt at a time.
+    // The outcome of an attempt changes the effect of a relative's attempt, so a family has one attempt at a time.
     const family = findFamily(status, id);
     if (familiesInAttempt.has(family)) continue;
 

@@ -9,7 +9,7 @@ interface Agent {
 }
 
 /**
- * What the executor has seen beyond the exit status. An unknown trait in a stored record counts as none.
+ * The executor's observations beyond the exit status. An unknown trait in a stored record counts as none.
  *
  * - `short-lived`: the unit has ended within `SHORT_RUN_MS` of its start.
  * - `plain`: any other inactive unit. It tells a unit from an init script, which has no trait.

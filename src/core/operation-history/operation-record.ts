@@ -124,7 +124,7 @@ export class OperationRecord {
     return attribute(this.xml, 'cancelled') === 'true';
   }
 
-  /** What the host has observed beside the result: see `model/known-agents.ts`. Pacemaker has no such attribute. */
+  /** The host's observations beside the result: see `model/known-agents.ts`. Pacemaker has no such attribute. */
   get unitTrait(): UnitTrait | undefined {
     return parseUnitTrait(attribute(this.xml, 'unit-trait'));
   }

@@ -59,7 +59,7 @@ export function chooseSource(view: View, link: Link): string | undefined {
 
   // A report can be missing while `pacemakerd` restarts, and a mark between `FUNCTION FLUSH` and the next monitor.
   if (link.isUp || link.node === primary?.node) return link.node;
-  // Otherwise it would copy whatever starts on that node next, such as an empty server that a person has started.
+  // Otherwise it would copy the next server that starts on that node, such as an empty server that a person has started.
   return undefined;
 }
 

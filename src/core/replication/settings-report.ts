@@ -1,4 +1,4 @@
-/** What a copy has made of the settings. */
+/** The effect of the settings on a copy. */
 export interface SettingsReport {
   /** Identifies the settings of the CIB that this report is about. */
   readonly digest: string;

@@ -23,7 +23,7 @@ import { type PlacedDevice, placeDevicesByNode } from './device-placement.ts';
 export type FenceCoverage =
   /** Each means is a list of devices that fence the node together: a level, or a single device. */
   | { readonly obstacle?: undefined; readonly means: Levels }
-  /** `devices` are those that no available node may use. */
+  /** No available node may use the `devices`. */
   | { readonly obstacle: 'no-device' | 'no-user' | 'no-level'; readonly devices: readonly string[] };
 
 /** `isAvailable` selects the other nodes that can run a fence agent. */

@@ -1,4 +1,4 @@
-/** The part of `crm cluster health` that needs ssh: a fresh check of each node, and what only a look at all hosts at once shows. */
+/** The part of `crm cluster health` that needs ssh: a fresh check of each node, and the comparison of all hosts. */
 
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import type { Section } from '../../core/corosync/document.ts';

@@ -85,7 +85,7 @@ export class DiskRelease {
     if (!isKillDue && !holders.some(isNew)) return;
 
     const stops = await this.#disk.planStops(holders);
-    // After the timeout, the stop has failed, and the cluster decides what follows.
+    // After the timeout, the stop has failed, and the cluster decides the recovery.
     if (this.#timeLeft() === 0) return;
 
     if (stops.ended.some(isNew)) await this.#requestEnd(stops, killAt);

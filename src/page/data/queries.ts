@@ -74,7 +74,7 @@ export function useRequest<Answer>(
   );
 }
 
-/** The draft at the time when a dialog opened. It stays the same, whatever other users commit. Pass it to `showEdit`. */
+/** The draft at the time when a dialog opened. The commits of other users do not change it. Pass it to `showEdit`. */
 export function useSnapshot(): Reply<Snapshot> {
   const [reply, setReply] = useState<Reply<Snapshot>>({});
   useEffect(() => {

@@ -22,7 +22,7 @@ export const check = (...harms: readonly Harm[]): readonly Condition[] => harms.
 
 const formatInherent = ({ text, reason }: InherentCondition): string => `${text} ${reason}`;
 
-/** The conditions that the user has to read before the change. With `values`, only those that concern them. */
+/** The conditions that the user has to read before the change. With `values`, only the conditions for these values. */
 export const listInherent = (
   conditions: readonly Condition[] = [],
   values?: ReadonlyMap<string, string>,

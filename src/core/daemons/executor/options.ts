@@ -64,7 +64,7 @@ export function trackOperation(operation: string): Tracking {
   return operation === 'monitor' ? { listsParts: true } : {};
 }
 
-/** Selects what the host records about the processes of the service during an action. Only an option needs that work. */
+/** Selects the facts that the host records about the processes of the service during an action. Only an option needs that work. */
 export function selectTracking(state: ExecutorState, action: ExecutorAction): Tracking {
   const { operation, agent } = action;
   const { monitorsEarly, killsService, verifiesStop } = getOptions(state, action);

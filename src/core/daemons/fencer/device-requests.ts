@@ -42,7 +42,7 @@ export function handleDeviceRequest(turn: Turn, requester: ClientRequester, requ
       timeout: getTimeout(device, 'monitor') ?? timeout,
     });
   } else if (getHostCheck(device) === 'static-list') {
-    // The device fences only the nodes in `pcmk_host_list` and `pcmk_host_map`, whichever its agent would list.
+    // The device fences only the nodes in `pcmk_host_list` and `pcmk_host_map`, even if its agent would list others.
     sendReply(turn, requester, createTargetsReply(readConfiguredTargets(device.parameters)));
   } else {
     const purpose = { kind: 'list-targets', requester } as const;

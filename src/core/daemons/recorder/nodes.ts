@@ -241,7 +241,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
 export const hasJoined = (state: XmlElement | undefined): boolean =>
   state !== undefined && isOnline(state) && (isRemote(state) || attribute(state, 'join') === 'member');
 
-/** Records what the change of a `node_state` from `old` to `state` means. */
+/** Records the events for the change of a `node_state` from `old` to `state`. */
 export function observeNodeState(
   turn: Turn,
   cib: XmlElement,

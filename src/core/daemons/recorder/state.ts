@@ -172,7 +172,7 @@ export const INITIAL_STATE: State = {
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** The events of this step. */
   readonly observed: ClusterEvent[];
-  /** Those of an assessment that has arrived in this step. An earlier one can advise what is no longer true. */
+  /** Those of an assessment that has arrived in this step. An earlier one can have outdated advice. */
   remedies?: readonly Remedy[];
   /** The events must be saved and sent in this step: only this node has one of them and may be fenced in a moment, or it exits. */
   isUrgent: boolean;

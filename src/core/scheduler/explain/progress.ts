@@ -1,4 +1,4 @@
-/** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
+/** The steps of a resource from its present state to its planned one, and the causes that delay or prevent them. */
 import { hasLeftCleanly, isMarkedAsLeftOut } from '../../cib/node-state.ts';
 import { isMigration, isPending } from '../../operation-history/operation-record.ts';
 import {

@@ -205,7 +205,7 @@ function canFollowProbe(probe: Action, second: Action): boolean {
     return second.meta.get('stonith_action')?.toLowerCase() !== 'on';
   }
 
-  // The shutdown of a node does not depend on what runs on another one.
+  // The shutdown of a node does not depend on the resources of another node.
   const isOtherShutdown =
     second.task === 'do_shutdown' &&
     probe.node !== undefined &&

@@ -3,7 +3,7 @@
  * balance if it lowers the sum of the squares of the loads, so no series of moves returns to its beginning.
  */
 
-/** One service, or those that must share a host. */
+/** One service, or several services that must share a host. */
 export interface Movable {
   /** The service that gets the constraints. */
   readonly id: string;

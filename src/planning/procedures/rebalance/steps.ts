@@ -1,6 +1,6 @@
 /**
  * The decisions in which a rebalancing differs from a switchover. It chooses each move from the facts at that moment, so a job that has
- * begun meanwhile stays, and a repetition finds what is left to do.
+ * begun meanwhile stays, and a repetition finds the remaining moves.
  */
 
 import { formatList } from '../../../core/base/text.ts';

@@ -64,7 +64,7 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
   };
 }
 
-/** The CIB shows what a peer runs only after its join. The present holder of a remote node can differ from the planned `node`. */
+/** The CIB shows the active resources of a peer only after its join. The present holder of a remote node can differ from the planned `node`. */
 function hasJoinedRecipient(state: ControllerState, action: GraphAction, node: NodeName): boolean {
   if (!state.view.peers.has(node) || !hasJoined(state, node)) return false;
 

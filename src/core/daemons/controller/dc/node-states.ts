@@ -61,7 +61,7 @@ interface MembershipFields {
 
 const OFFLINE = { in_ccm: 'false', crmd: 'offline', join: 'down' } as const;
 
-/** Writes whatever the `node_state` elements lack of the present membership and of the fencings. */
+/** Updates the `node_state` elements to the present membership and to the fencings. */
 export function writeNodeStates(turn: Turn): void {
   endJoinsOfFencedMembers(turn);
 
