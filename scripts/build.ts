@@ -59,6 +59,7 @@ const PROGRAMS: readonly Program[] = [
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
   { name: 'planner-worker', source: `import './src/programs/planner-worker.ts';` },
   { name: 'postgresql-agent', source: `import './src/tools/postgresql-agent.ts';` },
+  { name: 'mariadb-agent', source: `import './src/tools/mariadb-agent.ts';` },
   { name: 'redis-agent', source: `import './src/tools/redis-agent.ts';` },
   { name: 'database-setup', source: `import './src/tools/database-setup.ts';` },
   { name: 'inspect-host', source: `import './src/node-check/main.ts';` },
@@ -189,6 +190,7 @@ function saveCompiledCode(): void {
       ...tools,
       { name: 'crm' },
       { name: 'postgresql-agent' },
+      { name: 'mariadb-agent' },
       { name: 'redis-agent' },
     ]) {
       runNode([

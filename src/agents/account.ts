@@ -61,8 +61,10 @@ export async function awaitAs<Result>(
   }
 }
 
-export function runAsRoot<Result>(run: () => Result): Result {
-  const previous = switchTo(ROOT);
+export const runAsRoot = <Result>(run: () => Result): Result => runAs(ROOT, run);
+
+export function runAs<Result>(ids: typeof ROOT, run: () => Result): Result {
+  const previous = switchTo(ids);
   try {
     return run();
   } finally {

@@ -1,8 +1,5 @@
 /** Admits the standbys to the primary. */
 
-import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -21,21 +18,6 @@ export interface Access {
   readonly password: string;
   readonly address: string;
   readonly peers: readonly string[];
-}
-
-/** The addresses from which this host connects to a peer. A name in pg_hba.conf would need a reverse lookup that returns just that name. */
-export async function listSourceAddresses(peer: string): Promise<readonly string[]> {
-  const sources: string[] = [];
-  for (const { address, family } of await lookup(peer, { all: true })) {
-    // The kernel chooses the route, and sends nothing.
-    const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
-    socket.connect(1, address);
-    const hasRoute = await once(socket, 'connect').catch(() => false);
-    if (hasRoute) sources.push(socket.address().address.replace(/%.*/, ''));
-    socket.close();
-  }
-  if (sources.length === 0) throw new Error(`there is no route to ${peer}`);
-  return sources;
 }
 
 function formatPeer(peer: string): string {

@@ -1,5 +1,6 @@
 /** What the set-up and the health check on a host, beyond the state of its copy. It changes nothing. */
 
+import { readOwnEntry } from '../agents/addresses.ts';
 import { findRestoreCommand } from './archive-commands.ts';
 import { readClusterFile } from './cluster-file.ts';
 import type { SettingsReader } from './configured-settings.ts';
@@ -7,7 +8,6 @@ import { hasUsableData } from './data-folder.ts';
 import { listMisreadLines, readServerEnvironment, selectUnsaved } from './environment.ts';
 import { lacksRoleInclude } from './hand-start.ts';
 import type { Instance } from './instance.ts';
-import { readOwnEntry } from './own-address.ts';
 import { auditSettings } from './settings-audit.ts';
 import { unlessUnreadable } from './settings-file.ts';
 import type { Audit } from './setup-messages.ts';

@@ -1,49 +1,22 @@
-/** A repair or the archiving of a backlog can take hours, so each runs in a session of its own, outside of all actions and their timeouts. */
-import { spawn } from 'node:child_process';
+/** The jobs of the agent in the background: a repair, and the archiving of a backlog. */
 import { statSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { join } from 'node:path';
-import { runAsRoot } from '../agents/account.ts';
+import { beginJob, endJob, isRunning, listSession } from '../agents/background-job.ts';
 import { assert } from '../core/base/assert.ts';
 import { parseState } from '../core/cib/copy-attributes.ts';
 import type { Repair } from '../core/replication/decision.ts';
 import type { Position } from '../core/replication/position.ts';
 import { AFTER_FAILED_REPAIR, formatState } from '../core/replication/states.ts';
-import { killAll } from '../system/kill-all.ts';
-import { listProcesses, readProcess, sendSignal } from '../system/process-table.ts';
-import { findProjectFolder } from '../system/project-folder.ts';
+import { sendSignal } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import type { ArchivingJob } from './archiving.ts';
 import type { Context } from './context.ts';
 import { getSidePath, readSideFile } from './data-folder.ts';
-import type { Leader } from './run-state.ts';
 import type { RepairJob } from './transfer.ts';
 
 const FIRST_PAUSE_SECONDS = 5;
 const MAX_PAUSE_SECONDS = 300;
 const ARCHIVING_PAUSE_SECONDS = 10;
-
-async function beginJob(
-  command: 'repair' | 'archive',
-  job: RepairJob | ArchivingJob,
-  register: (leader: Leader) => void,
-): Promise<void> {
-  const child = runAsRoot(() =>
-    spawn(join(findProjectFolder(), 'bin/launch'), ['postgresql-agent', command], {
-      detached: true,
-      cwd: '/',
-      stdio: ['pipe', 'ignore', 'ignore'],
-    }),
-  );
-  child.unref();
-  const entry = runAsRoot(() => readProcess(child.pid ?? 0));
-  if (entry === undefined) throw new Error(`cannot start the process of the ${command}`);
-  register({ pid: entry.pid, startTime: entry.startTime });
-  // The process gets its job only now that a stop can find it.
-  await new Promise<void>((resolve, reject) =>
-    child.stdin.on('error', reject).end(JSON.stringify(job), resolve),
-  );
-}
 
 /** Does nothing during the pause after a failed repair. */
 export async function beginRepair(context: Context, repair: Repair): Promise<void> {
@@ -67,7 +40,8 @@ export async function beginRepair(context: Context, repair: Repair): Promise<voi
     count: count + 1,
     next: uptime() + Math.min(FIRST_PAUSE_SECONDS * 2 ** count, MAX_PAUSE_SECONDS),
   };
-  await beginJob('repair', { instance, node, repair, runFolder: run.path }, leader =>
+  const job: RepairJob = { instance, node, repair, runFolder: run.path };
+  await beginJob(['postgresql-agent', 'repair'], job, leader =>
     run.update({ expectsServer: false, repair: leader, attempts }),
   );
 }
@@ -83,33 +57,19 @@ export function withFailedRepair({ run }: Context, state: string): string {
 /** Does nothing during the pause after the last attempt. */
 export async function beginArchiving({ instance, run }: Context, primary: Position): Promise<void> {
   if (uptime() < (run.state?.archiving?.next ?? 0)) return;
-  await beginJob('archive', { instance, primary, runFolder: run.path }, leader =>
+  const job: ArchivingJob = { instance, primary, runFolder: run.path };
+  await beginJob(['postgresql-agent', 'archive'], job, leader =>
     run.update({ archiving: { ...leader, next: uptime() + ARCHIVING_PAUSE_SECONDS } }),
   );
-}
-
-export function isRunning(leader: Leader | undefined): boolean {
-  const entry = leader && runAsRoot(() => readProcess(leader.pid));
-  return entry !== undefined && entry.startTime === leader?.startTime && entry.state !== 'ended';
 }
 
 export const isRepairing = ({ run }: Context): boolean => isRunning(run.state?.repair);
 export const isArchiving = ({ run }: Context): boolean => isRunning(run.state?.archiving);
 
-const listSession = ({ pid }: Leader) =>
-  runAsRoot(listProcesses).filter(({ session, state }) => session === pid && state !== 'ended');
-
 /** Also ends the programs that a killed repair has left. */
 export async function endRepair({ run }: Context): Promise<void> {
   const { repair } = run.state ?? {};
-  if (repair === undefined) return;
-  const leader = runAsRoot(() => readProcess(repair.pid));
-  // Without its leader, the session could be a later one with the same id.
-  const isOfRepair = (name: string): boolean =>
-    leader === undefined
-      ? /^(?:pg_rewind|pg_basebackup|setpriv)$/.test(name)
-      : leader.startTime === repair.startTime;
-  await killAll(() => listSession(repair).filter(({ name }) => isOfRepair(name)));
+  if (repair !== undefined) await endJob(repair, /^(?:pg_rewind|pg_basebackup|setpriv)$/);
 }
 
 export async function endArchiving({ run }: Context): Promise<void> {

@@ -66,7 +66,7 @@ export class Cluster {
   /** Whether the cluster answers a failed stop by fencing. */
   async hasFencing(): Promise<boolean> {
     const cib = await this.readCib();
-    const { isFencingOn } = await import('./succession.ts');
+    const { isFencingOn } = await import('../agents/succession.ts');
     return cib !== undefined && isFencingOn(cib);
   }
 
@@ -96,13 +96,13 @@ export class Cluster {
     const { resource, node } = this.#options;
     const cib = await this.readCib();
     // Few actions need the scheduler.
-    const { wouldPromote } = await import('./succession.ts');
+    const { wouldPromote } = await import('../agents/succession.ts');
     return cib !== undefined && wouldPromote(cib, { resource, primary: node, standby });
   }
 
   async listNodesAtOtherSites(attribute: string): Promise<readonly string[]> {
     const cib = await this.readCib();
-    const { readNodesAtOtherSites } = await import('./succession.ts');
+    const { readNodesAtOtherSites } = await import('../agents/succession.ts');
     return cib === undefined ? [] : readNodesAtOtherSites(cib, { attribute, node: this.#options.node });
   }
 

@@ -1,17 +1,9 @@
-/** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
-import { existsSync, mkdirSync, rmSync, unlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { runAsRoot } from '../agents/account.ts';
-import { readText } from '../agents/files.ts';
+/** The state of a started resource between its actions. */
+
+import type { Leader } from '../agents/background-job.ts';
+import { StateFolder } from '../agents/state-folder.ts';
 import type { ClusterSettings } from '../core/postgresql/cluster-settings.ts';
 import type { SettingsReport } from '../core/replication/settings-report.ts';
-import { replaceFileSync } from '../system/replace-file.ts';
-
-/** The leader of a session in the background. */
-export interface Leader {
-  readonly pid: number;
-  readonly startTime: string;
-}
 
 /** Times are seconds since the boot. */
 interface RunState {
@@ -98,7 +90,6 @@ interface RunState {
 }
 
 type RunFile =
-  | 'state'
   | 'postgresql.conf'
   | 'candidate.conf'
   | 'progress'
@@ -107,48 +98,4 @@ type RunFile =
   /** With this file, the agent's script answers a notification without a start of Node.js. */
   | 'server-ended';
 
-export class RunFolder {
-  readonly path: string;
-
-  constructor(path: string) {
-    this.path = path;
-  }
-
-  read(name: RunFile): string | undefined {
-    return readText(join(this.path, name));
-  }
-
-  /** Returns whether the file has changed. The server reads its settings here, so the umask must not apply. */
-  write(name: RunFile, text: string): boolean {
-    if (this.read(name) === text) return false;
-    runAsRoot(() => {
-      const umask = process.umask(0o022);
-      try {
-        mkdirSync(this.path, { recursive: true });
-        replaceFileSync(join(this.path, name), text, { mode: 0o644, flush: false });
-      } finally {
-        process.umask(umask);
-      }
-    });
-    return true;
-  }
-
-  delete(name: RunFile): void {
-    const path = join(this.path, name);
-    if (existsSync(path)) runAsRoot(() => unlinkSync(path));
-  }
-
-  /** Absent unless the agent has started the resource. */
-  get state(): RunState | undefined {
-    const text = this.read('state');
-    return text === undefined ? undefined : JSON.parse(text);
-  }
-
-  update(change: Partial<RunState>): void {
-    this.write('state', JSON.stringify({ expectsServer: false, ...this.state, ...change }));
-  }
-
-  clear(): void {
-    runAsRoot(() => rmSync(this.path, { recursive: true, force: true }));
-  }
-}
+export class RunFolder extends StateFolder<RunState, RunFile> {}

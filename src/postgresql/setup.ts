@@ -3,8 +3,9 @@
 import { existsSync, lchownSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { awaitAs, runAsRoot } from '../agents/account.ts';
+import { listSourceAddresses } from '../agents/addresses.ts';
 import { deleteDurably } from '../agents/files.ts';
-import { findRefusal, grantAccess, listSourceAddresses } from './access.ts';
+import { findRefusal, grantAccess } from './access.ts';
 import { auditHost } from './audit.ts';
 import { createSettingsReader } from './configured-settings.ts';
 import { getSidePath, hasSideFile } from './data-folder.ts';

@@ -7,10 +7,10 @@
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { runAsRoot } from '../agents/account.ts';
+import { isRunning } from '../agents/background-job.ts';
 import type { Report } from '../core/replication/decision.ts';
 import { readProcess } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
-import { isRunning } from './background.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
 import { spawnProgram } from './programs.ts';

@@ -4,10 +4,10 @@ import os from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { formatPrimitive, formatSet, readStatedCluster } from '../../test/support/clusters/stated-cluster.ts';
 import { createCopy, onFirstTimeline } from '../../test/support/hosts/fake-postgresql.ts';
+import { wouldPromote } from '../agents/succession.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import type { ServerFacts } from './queries.ts';
 import { chooseStandby } from './standby-choice.ts';
-import { wouldPromote } from './succession.ts';
 
 const ban = (node: string) =>
   `<rsc_location id="not-${node}" rsc="clone" role="Promoted" node="${node}" score="-INFINITY"/>`;

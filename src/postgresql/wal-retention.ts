@@ -19,7 +19,7 @@ export async function listAllowedNodes({ run, cluster }: Context): Promise<reado
   const last = run.state?.allowed;
   if (last !== undefined && last.epoch === epoch) return last.nodes;
   const cib = await cluster.readCib();
-  const { listCopyNodes } = await import('./succession.ts');
+  const { listCopyNodes } = await import('../agents/succession.ts');
   const nodes = cib === undefined ? [] : listCopyNodes(cib, cluster.resource);
   run.update({ allowed: { epoch, nodes } });
   return nodes;

@@ -13,14 +13,14 @@ const TOOLS =
 const SERVERS = 'pacemaker{d,-login,-web}';
 const DAEMONS = 'pacemaker-{attrd,based,controld,execd,fenced,schedulerd}';
 const AGENTS =
-  '{ClusterMon,Dummy,Health{CPU,IOWait,SMART},PostgreSQL,Redis,Stateful,SysInfo,attribute,carrier,controld,gate,ifspeed,ping,remote}';
+  '{ClusterMon,Dummy,Health{CPU,IOWait,SMART},MariaDB,PostgreSQL,Redis,Stateful,SysInfo,attribute,carrier,controld,gate,ifspeed,ping,remote}';
 const ALERTS = 'alert_{file,smtp,snmp,webhook}.sh.sample';
 
 /** The patterns are for the brace expansion of bash. */
 const OF_ALL = [
   `/usr/sbin/{${TOOLS},fence_{legacy,watchdog}} /usr/bin/crm`,
   `${OWN}/bin/{${TOOLS},crm,launch,may-execute-memory,run-in-pacemakerd}`,
-  `${OWN}/dist/{,program/}{${TOOLS},crm,database-setup,inspect-host,postgresql-agent,redis-agent}.cjs`,
+  `${OWN}/dist/{,program/}{${TOOLS},crm,database-setup,inspect-host,mariadb-agent,postgresql-agent,redis-agent}.cjs`,
   `${OWN}/agents/{ocf/pacemaker/${AGENTS},fence/fence_{legacy,watchdog},lib/{agent,resident,resident-request}.sh}`,
   `${OWN}/scripts/{daemon-options,daemon-signals.cjs,ignore-hangup.cjs,link-shell,node-options,selinux-module}`,
   `${OWN}/{alerts/${ALERTS},sbom.cdx.json,selinux/pacemaker-ts.cil,node_modules/node/bin/node}`,

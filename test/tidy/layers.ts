@@ -22,6 +22,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   ],
   'core/replication': ['core/base', 'core/xml', 'core/cib'],
   'core/postgresql': ['core/base', 'core/xml', 'core/cib', 'core/replication'],
+  'core/mariadb': ['core/base', 'core/cib', 'core/replication'],
   'core/redis': ['core/base', 'core/xml', 'core/cib'],
   'core/cluster': ['core/base', 'core/model'],
   'core/corosync': ['core/base', 'core/model', 'core/cluster'],
@@ -120,6 +121,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/corosync',
     'core/replication',
     'core/postgresql',
+    'core/mariadb',
     'core/redis',
     'core/events',
     // Only the pure rules by which the fencer selects devices.

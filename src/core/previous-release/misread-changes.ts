@@ -8,7 +8,7 @@ import { SITE_PARAMETER } from '../postgresql/attributes.ts';
 import { attribute, child, childrenNamed, idOf, walk, type XmlElement } from '../xml/element.ts';
 
 /** The agents of the provider `pacemaker` that 0.9.0 lacks. A node that cannot stop a resource without its agent is fenced. */
-export const NEW_AGENTS: readonly string[] = ['Redis'];
+export const NEW_AGENTS: readonly string[] = ['MariaDB', 'Redis'];
 
 export interface MisreadChange {
   readonly object: string;

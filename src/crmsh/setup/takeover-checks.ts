@@ -97,7 +97,7 @@ export function checkCluster(
 }
 
 /** The agents of the provider `pacemaker` that only this project has. */
-const OWN_AGENTS = ['carrier', 'gate', 'PostgreSQL', 'Redis'];
+const OWN_AGENTS = ['carrier', 'gate', 'MariaDB', 'PostgreSQL', 'Redis'];
 
 /** For the way back. Pacemaker could not even probe such a resource, so the cluster would stay in maintenance mode. */
 export function checkOwnAgents(cib: XmlElement): readonly string[] {

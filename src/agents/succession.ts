@@ -1,8 +1,9 @@
 /** Bans, rules, colocations and maintenance can all keep the promoted role from a node. Only the scheduler weighs them all. */
+
+import { nameCopyAttributes } from '../core/cib/copy-attributes.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import { listNodesAtOtherSites } from '../core/health/database-sites.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
-import { nameAttributes } from '../core/postgresql/attributes.ts';
 import { findPlaces } from '../core/rehearsal/pins.ts';
 import { SCORES } from '../core/replication/states.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
@@ -37,7 +38,7 @@ export function wouldPromote(cib: XmlElement, { resource, primary, standby }: Su
   for (const node of states.flatMap(state => attribute(state, 'uname') ?? [])) {
     draft.setTransientAttribute(
       node,
-      nameAttributes(resource).score,
+      nameCopyAttributes(resource).score,
       node === standby ? SCORES.recorded : SCORES.never,
     );
     if (node === primary) draft.setTransientAttribute(node, 'standby', 'on');

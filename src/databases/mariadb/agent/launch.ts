@@ -1,0 +1,82 @@
+/** Decides when and how the server of a copy starts. */
+import { uptime } from 'node:os';
+import { holds, withoutEnd } from '../../../core/replication/position.ts';
+import { waitUntil } from '../../../system/wait-until.ts';
+import { Client } from '../client.ts';
+import { classifyData, isDiskFull, readStamp, writeStamp } from '../data-folder.ts';
+import { readSideFile } from '../side-files.ts';
+import { findPrimary, type Reading, readCluster } from './cluster.ts';
+import type { Context } from './context.ts';
+import { log } from './log.ts';
+import { deleteInitFile, isStartedByAgent, startServer } from './server-process.ts';
+
+/** After that time, the scheduler evidently does not promote the successor. */
+const DEFERRAL_SECONDS = 15;
+
+/** Whether the record names another node that can take over. */
+export function hasSuccessor({ node }: Context, { record, peers }: Reading): boolean {
+  const successor = record?.primary === node ? record.standby : record?.primary;
+  return peers.some(peer => peer.node === successor && peer.state === 'standby' && peer.hasRoom);
+}
+
+/**
+ * A crashed primary can have transactions that no replica has received. If its recovery cuts them, it needs no new copy. But that also
+ * cuts confirmed ones, so a successor must have them and be running (rule 4). The server therefore waits for that promotion.
+ */
+function planRecovery(context: Context, reading: Reading, domain: number): 'cut' | 'wait' | 'keep' {
+  const { instance, run } = context;
+  const primary = findPrimary(reading);
+  if (primary !== undefined) {
+    const isSuccessor =
+      primary.position.system === String(domain) &&
+      holds(withoutEnd(primary.position), readSideFile(instance, 'mark'));
+    return isSuccessor ? 'cut' : 'keep';
+  }
+
+  const deferredSince = run.state?.deferredSince ?? uptime();
+  run.update({ deferredSince });
+  return hasSuccessor(context, reading) && uptime() < deferredSince + DEFERRAL_SECONDS ? 'wait' : 'keep';
+}
+
+/** Starts no server on data that are not the agent's, and does not wait for the server. */
+export async function launch(context: Context): Promise<void> {
+  const { instance, run } = context;
+  run.update({ expectsServer: false });
+  const stamp = readStamp(instance);
+  if (stamp === undefined || classifyData(instance) !== 'own') return;
+  if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
+
+  const recovery = stamp.wasPrimary
+    ? planRecovery(context, await readCluster(context), stamp.domain)
+    : 'keep';
+  if (recovery === 'wait') return;
+
+  // Only the first recovery may cut. The server refuses that if the log ends with a statement such as `CREATE TABLE`.
+  if (stamp.wasPrimary) writeStamp(instance, { ...stamp, wasPrimary: undefined });
+  if (recovery === 'cut')
+    log(instance, 'the recovery cuts the unfinished transactions, because a successor runs');
+  await startServer(context, stamp, { cuts: recovery === 'cut' });
+  run.update({ deferredSince: undefined, isCutting: recovery === 'cut' });
+}
+
+/** Returns a connection, or nothing if the server has ended or still recovers. */
+export async function awaitOpening(context: Context, patienceMs: number): Promise<Client | undefined> {
+  const { instance, run } = context;
+  let client: Client | undefined;
+
+  await waitUntil(async () => {
+    if (!isStartedByAgent(context) && run.state?.isCutting) await launch(context);
+    if (!isStartedByAgent(context)) return true;
+
+    // The server listens before its last steps, and answers when they are done.
+    client = await Client.open(instance, Math.max(patienceMs, 1000)).catch(() => undefined);
+    return client !== undefined;
+  }, patienceMs);
+  if (client === undefined) return undefined;
+
+  const stamp = readStamp(instance);
+  if (stamp?.initialState !== undefined) writeStamp(instance, { ...stamp, initialState: undefined });
+  deleteInitFile(context);
+  run.update({ isOpen: true, isCutting: false });
+  return client;
+}

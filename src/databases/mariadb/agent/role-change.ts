@@ -1,0 +1,149 @@
+/** Promotes and demotes a running server. */
+import { uptime } from 'node:os';
+import { expectDefined } from '../../../core/base/assert.ts';
+import { isExpectedFailure } from '../../../core/base/failure.ts';
+import { planPromotion } from '../../../core/replication/decision.ts';
+import { listTimelines, type Position } from '../../../core/replication/position.ts';
+import { createRecordWrite, formatRecord } from '../../../core/replication/record.ts';
+import { formatState, SCORES } from '../../../core/replication/states.ts';
+import { waitUntil } from '../../../system/wait-until.ts';
+import { AGENT_USER, type Client, ERRORS, Refusal } from '../client.ts';
+import { drawId, readStamp, writeStamp } from '../data-folder.ts';
+import { changeAccounts } from './accounts.ts';
+import { publish, readCluster } from './cluster.ts';
+import type { Context } from './context.ts';
+import { drain } from './link.ts';
+import { log } from './log.ts';
+import { announceStandby } from './primary.ts';
+import { commitProbe } from './probe-commit.ts';
+import { observeReplica } from './replica.ts';
+import { HOLD_COMMITS, RELEASE_COMMITS, readPrimaryFacts } from './semi-sync.ts';
+import { chooseStandby } from './standby-choice.ts';
+
+const SELECT_CLIENTS = `SELECT id FROM information_schema.processlist
+WHERE user NOT IN ('system user', 'event_scheduler', '${AGENT_USER}') AND command NOT IN ('Binlog Dump', 'Daemon', 'Slave_IO', 'Slave_SQL')`;
+
+/** A large transaction takes longer for its rollback, but cannot commit any more. */
+const KILL_PATIENCE_MS = 2000;
+
+/** A session keeps the `transaction_read_only` of its begin. No commit may be waiting: its whole group would be confirmed (rule 9). */
+async function endSessions(client: Client): Promise<void> {
+  const listIds = async (): Promise<readonly number[]> =>
+    (await client.query<readonly { readonly id: number }[]>(SELECT_CLIENTS)).map(({ id }) => id);
+
+  const ids = await listIds();
+  for (const id of ids)
+    await client.query(`KILL CONNECTION ${id}`).catch((error: unknown) => {
+      if (!(error instanceof Refusal && error.errno === ERRORS.unknownThread)) throw error;
+    });
+  await waitUntil(async () => !(await listIds()).some(id => ids.includes(id)), KILL_PATIENCE_MS);
+}
+
+function drawServerId(position: Position): number {
+  const id = drawId();
+  return listTimelines(position).some(timeline => timeline.id === id) ? drawServerId(position) : id;
+}
+
+function setWasPrimary({ instance }: Context, wasPrimary: boolean): void {
+  writeStamp(instance, { ...expectDefined(readStamp(instance), 'the stamp of a running copy'), wasPrimary });
+}
+
+/** A crash between the confirmation of a commit and its application must not leave it behind. */
+async function applyRelayLog(context: Context, client: Client): Promise<void> {
+  if (await drain(context, client, 0)) return;
+  if (await drain(context, client, 200)) return;
+
+  // A dump or a long query can hold a lock that the relay log needs.
+  await endSessions(client);
+  if (!(await drain(context, client, 0.9 * context.timeoutMs)))
+    throw new Error('the server has not applied its relay log');
+}
+
+export async function promoteServer(context: Context, client: Client): Promise<void> {
+  const { instance, cluster, resource, run } = context;
+  await applyRelayLog(context, client);
+
+  const reading = await readCluster(context);
+  const { local, facts } = await observeReplica(context, client, reading);
+  const steps = planPromotion({ ...reading, local });
+  if (isExpectedFailure(steps)) throw new Error(steps.message);
+
+  const { record } = expectDefined(
+    steps.find(step => step.kind === 'write'),
+    'the write of a promotion',
+  );
+  log(
+    instance,
+    `promotion: ${reading.record ? `it is in the record (${formatRecord(reading.record)})` : 'it has the transactions of all nodes'}`,
+  );
+  await cluster.writeRecord(createRecordWrite(reading.properties, resource, record));
+
+  const { lsn } = facts.position;
+  setWasPrimary(context, true);
+  run.update({
+    generation: record.generation,
+    samples: { older: lsn, newer: lsn, newerAt: uptime() },
+    setbacks: [],
+  });
+
+  // With its old id, or without a commit of its own, the server could give the GTID of a transaction that only another copy has to a
+  // different one. That copy would then replicate without an error (rule 5).
+  const id = drawServerId(facts.position);
+  await client.query([
+    RELEASE_COMMITS,
+    `SET GLOBAL server_id = ${id}`,
+    `SET SESSION server_id = ${id}`,
+    'SET GLOBAL rpl_semi_sync_slave_enabled = OFF',
+  ]);
+  await commitProbe(client);
+
+  await client.query('SET GLOBAL TRANSACTION READ WRITE');
+  await endSessions(client);
+  await client.query([...(context.isStrict ? [HOLD_COMMITS] : []), 'SET GLOBAL read_only = OFF']);
+
+  // The replicas connect in the notification after this action, so the first monitor can enter the standby.
+  const { node } = await chooseStandby(
+    context,
+    { ...reading, record },
+    { facts: await readPrimaryFacts(client) },
+  );
+  await announceStandby(context, client, reading, node);
+  await publish(context, { state: formatState('primary', 'no synchronous standby'), score: SCORES.primary });
+}
+
+/** Waits for the running commits, and holds back all others, also those of root. Returns the statement that ends this. */
+async function blockCommits(client: Client): Promise<string> {
+  try {
+    // Unlike the other lock, this one does not wait for long statements.
+    await client.query(['SET STATEMENT lock_wait_timeout = 0 FOR BACKUP STAGE START']);
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    // A backup is running.
+    await client.query('FLUSH TABLES WITH READ LOCK');
+    return 'UNLOCK TABLES';
+  }
+  await client.query('BACKUP STAGE BLOCK_COMMIT');
+  return 'BACKUP STAGE END';
+}
+
+/**
+ * Returns the final position, up to which the standby has confirmed all. Throws if commits wait for a standby that does not answer. Only a
+ * kill of the server ends those without confirming them.
+ */
+export async function demoteServer(context: Context, client: Client): Promise<Position> {
+  const { isSemiSync, accounts, position } = await readPrimaryFacts(client);
+  await client.query(['SET GLOBAL TRANSACTION READ ONLY', 'SET GLOBAL event_scheduler = OFF']);
+
+  const unblock = isSemiSync ? [await blockCommits(client)] : [];
+  await endSessions(client);
+  await client.query([...unblock, 'SET GLOBAL read_only = ON']);
+
+  // As a replica, the server must wait for no confirmation, and must not skip its own old transactions.
+  const final = (await readPrimaryFacts(client)).position;
+  await client.query([RELEASE_COMMITS, `SET GLOBAL server_id = ${drawServerId(position)}`]);
+  await changeAccounts(context.instance, client, { present: accounts, wanted: [] });
+
+  context.run.update({ generation: undefined });
+  setWasPrimary(context, false);
+  return final;
+}

@@ -1,0 +1,112 @@
+/** A connection of the agent to its server, and the two ways in which it fails. */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { type Connection, createConnection, SqlError } from 'mariadb';
+import { waitAtMost } from '../../system/blocking-queue.ts';
+import type { Instance } from './instance.ts';
+import { derivePassword } from './side-files.ts';
+
+export const AGENT_USER = 'pacemaker';
+
+export const ANSWER_MS = 10_000;
+
+/** The server gives no answer in time. */
+export class Silence extends Error {}
+
+/** The server has refused the login or the statement, or has closed the connection. */
+export class Refusal extends Error {
+  readonly errno: number | undefined;
+
+  constructor(message: string, errno?: number) {
+    super(message);
+    this.errno = errno;
+  }
+}
+
+export const ERRORS = { tooManyConnections: 1040, unknownThread: 1094 } as const;
+
+/** Nothing that the agent does is logged, unless it says so. The other values do not depend on the settings of the administrator. */
+export const SESSION_STATEMENTS = [
+  "SET SESSION sql_log_bin = OFF, sql_mode = '', autocommit = ON, max_statement_time = 0, lock_wait_timeout = 3, innodb_lock_wait_timeout = 1, sql_select_limit = DEFAULT",
+  'SET SESSION TRANSACTION READ WRITE',
+] as const;
+
+export const quote = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
+
+function classify(error: unknown): Error {
+  // The message of the library repeats the statement, which can have a password.
+  if (error instanceof SqlError)
+    return new Refusal(error.sqlMessage ?? 'the connection has failed', error.errno);
+
+  // The clients of a frozen server fill the queue of its socket.
+  const isQueueFull = (error as NodeJS.ErrnoException).code === 'EAGAIN';
+  return isQueueFull
+    ? new Silence('MariaDB accepts no connection')
+    : new Refusal('MariaDB accepts no connection');
+}
+
+async function awaitAnswer<Result>(request: Promise<Result>, timeoutMs: number): Promise<Result> {
+  const settled = request.then(
+    result => ({ result }),
+    (error: unknown) => Promise.reject(classify(error)),
+  );
+  const answer = await waitAtMost(settled, timeoutMs);
+  if (answer === undefined) throw new Silence('MariaDB does not answer');
+  return answer.result;
+}
+
+export class Client implements Disposable {
+  readonly #socket: Socket;
+  readonly #connection: Connection;
+
+  private constructor(socket: Socket, connection: Connection) {
+    this.#socket = socket;
+    this.#connection = connection;
+    // Each request gets the error, too.
+    connection.on('error', () => {});
+  }
+
+  static async open(instance: Instance, timeoutMs = ANSWER_MS): Promise<Client> {
+    const password = derivePassword(instance, 'agent');
+    const socket = connect(instance.socket);
+    const login = createConnection({
+      // The library closes a socket only by `destroy`: see below.
+      stream: use => use(undefined, socket),
+      user: AGENT_USER,
+      password,
+      connectTimeout: 0,
+      multipleStatements: true,
+      bigIntAsNumber: true,
+      decimalAsNumber: true,
+      initSql: SESSION_STATEMENTS.join(';'),
+    });
+
+    try {
+      return new Client(socket, await awaitAnswer(login, timeoutMs));
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    }
+  }
+
+  /** For several statements, the result has one entry for each. */
+  query<Result = readonly never[]>(
+    statements: string | readonly string[],
+    timeoutMs = ANSWER_MS,
+  ): Promise<Result> {
+    return awaitAnswer(this.#connection.query<Result>([statements].flat().join(';\n')), timeoutMs);
+  }
+
+  /** Passes each row on as it arrives, also those before an error. */
+  async forEachRow<Row>(statement: string, use: (row: Row) => void): Promise<void> {
+    const rows = this.#connection.queryStream(statement).on('data', use);
+    await awaitAnswer(once(rows, 'end'), 6 * ANSWER_MS);
+  }
+
+  /** The library's `destroy` would kill a running statement. For a waiting commit, that confirms its whole group (rule 9). */
+  [Symbol.dispose](): void {
+    // Without the request to quit, the server would log an aborted connection.
+    this.#connection.end().catch(() => {});
+    setImmediate(() => this.#socket.destroySoon());
+  }
+}
