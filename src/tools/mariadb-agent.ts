@@ -3,8 +3,7 @@ import { json } from 'node:stream/consumers';
 import { performCommand, reportResult, toProblem } from '../agents/action.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { MARIADB_AGENT } from '../databases/mariadb/agent/agent.ts';
-import type { ReceiverJob } from '../databases/mariadb/new-copy/receive.ts';
-import type { DonorJob } from '../databases/mariadb/new-copy/send.ts';
+import type { DonorJob, ReceiverJob } from '../databases/mariadb/agent/copy-jobs.ts';
 
 async function runCommand(name: string): Promise<number> {
   if (name === 'send-copy') {

@@ -1,8 +1,8 @@
 /** A primary sends a new copy to each node that requests one. */
 import { beginJob, endJob } from '../../../agents/background-job.ts';
-import type { DonorJob } from '../new-copy/send.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
+import type { DonorJob } from './copy-jobs.ts';
 import { log } from './log.ts';
 
 /** The programs of both sides of a copy. */

@@ -6,7 +6,6 @@ import type { Report } from '../../../core/mariadb/report.ts';
 import { listRecordedNodes } from '../../../core/replication/record.ts';
 import { AFTER_FAILED_REPAIR, formatState, readCopyState, SCORES } from '../../../core/replication/states.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import type { Progress, ReceiverJob } from '../new-copy/receive.ts';
 import {
   createReport,
   findOwnAddress,
@@ -17,6 +16,7 @@ import {
   readCluster,
 } from './cluster.ts';
 import type { Context } from './context.ts';
+import type { Progress, ReceiverJob } from './copy-jobs.ts';
 import { COPY_PROGRAMS } from './donors.ts';
 import { log } from './log.ts';
 

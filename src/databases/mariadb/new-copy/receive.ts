@@ -6,7 +6,6 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { runAs } from '../../../agents/account.ts';
-import type { Leader } from '../../../agents/background-job.ts';
 import { deleteDurably, readText } from '../../../agents/files.ts';
 import { expectDefined } from '../../../core/base/assert.ts';
 import { describeError } from '../../../core/base/failure.ts';
@@ -14,6 +13,7 @@ import { findStateOfBackup, formatGtids, type Gtid, parseGtids } from '../../../
 import { waitAtMost } from '../../../system/blocking-queue.ts';
 import { runChecked } from '../../programs.ts';
 import { RunFolder } from '../agent/context.ts';
+import type { Progress, ReceiverJob } from '../agent/copy-jobs.ts';
 import { log } from '../agent/log.ts';
 import { findServerOf, stopServer } from '../agent/server-process.ts';
 import { classifyData, writeStamp } from '../data-folder.ts';
@@ -35,23 +35,6 @@ import {
   deleteOwnKeptData,
   locateNewFolder,
 } from './exchange.ts';
-
-export interface ReceiverJob {
-  readonly instance: Instance;
-  readonly runFolder: string;
-  /** Names the request. A sender for an earlier one is not admitted. */
-  readonly id: string;
-  /** The address of this node. */
-  readonly host: string;
-  readonly source: { readonly node: string; readonly domain: number; readonly timeline: number };
-  readonly server: Leader | undefined;
-}
-
-export interface Progress {
-  readonly step: 'listening' | 'receiving' | 'preparing' | 'failed';
-  readonly percent?: number;
-  readonly error?: string;
-}
 
 /** The primary answers a request at its next monitor. */
 const SENDER_PATIENCE_MS = 30_000;

@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { expectDefined } from '../../../core/base/assert.ts';
 import { describeError } from '../../../core/base/failure.ts';
 import { BINARY_LOG } from '../../../core/mariadb/server-options.ts';
+import type { DonorJob } from '../agent/copy-jobs.ts';
 import { log } from '../agent/log.ts';
 import { AGENT_USER, Client } from '../client.ts';
 import { listDataEntries } from '../data-folder.ts';
@@ -13,14 +14,6 @@ import { awaitProgram, spawnProgram } from '../programs.ts';
 import { deriveKey, derivePassword } from '../side-files.ts';
 import { BYTES_HEADER, ERROR_TRAILER, KEEPALIVE_MS, STATE_HEADER, TLS_OPTIONS } from './channel.ts';
 import { measureEntries } from './exchange.ts';
-
-export interface DonorJob {
-  readonly instance: Instance;
-  /** That of the request. */
-  readonly id: string;
-  readonly host: string;
-  readonly port: number;
-}
 
 async function readState(instance: Instance): Promise<string> {
   using client = await Client.open(instance);
