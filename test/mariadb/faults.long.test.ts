@@ -21,13 +21,4 @@ test('three copies follow two switchovers and a crash without a new copy', {
   assert.equal(await site.elect(), standby);
   await standby.order(5);
   await site.assertWhole();
-    site.hosts
-      .map(h =>
-        h.log
-          .split('\n')
-          .filter(l => /pacemaker:|ERROR|Warn|trunc/.test(l))
-          .join('\n'),
-      )
-      .join('\n==\n'),
-  );
 });
