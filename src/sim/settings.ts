@@ -194,6 +194,8 @@ export interface Settings {
   readonly faultDuration: number;
   /** Encodes and decodes all messages between nodes, as on a real network. */
   readonly encodeMessages: boolean;
+  /** The nodes that send their messages as JSON objects, as the next release does. */
+  readonly jsonSenders?: readonly string[];
   readonly features: Features;
   readonly resources: readonly ResourceSpec[];
   readonly constraints: readonly ConstraintSpec[];

@@ -1,4 +1,5 @@
 /** A cluster whose messages pass through their text form. Exceptions, slow steps and invalid messages are problems. */
+import type { PeerMessage } from '../../src/core/messages/peer.ts';
 import { formatPeerMessage, parsePeerMessage } from '../../src/core/messages/peer-codec.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
@@ -11,8 +12,8 @@ const validator = new SchemaValidator();
 
 export interface FuzzCluster {
   readonly cluster: SmallCluster;
-  /** Messages that the nodes have sent, as text. */
-  readonly sentMessages: readonly string[];
+  /** Messages that the nodes have sent, as their receivers have read them. */
+  readonly sentMessages: readonly PeerMessage[];
 }
 
 export function createFuzzCluster(problems: string[]): FuzzCluster {
@@ -22,16 +23,18 @@ export function createFuzzCluster(problems: string[]): FuzzCluster {
     const empty = { id: transition, settings: {}, synapses: [] };
     return watchDocument(problems, cib, () => schedule({ cib, transition, now }).graph) ?? empty;
   });
-  const sentMessages: string[] = [];
+  const sentMessages: PeerMessage[] = [];
   cluster.validate = cib => validator.check(cib);
   cluster.observe = (event, step) => watch(problems, () => JSON.stringify(event), step);
   cluster.transmit = message => {
     const text = formatPeerMessage(message);
-    sentMessages.push(text);
     const decoded = parsePeerMessage(text);
-    if (decoded.ok) return decoded.message;
-    problems.push(`a node sent an invalid message: ${decoded.message}: ${text.slice(0, 1000)}`);
-    return message;
+    if (!decoded.ok) {
+      problems.push(`a node sent an invalid message: ${decoded.message}: ${text.slice(0, 1000)}`);
+      return message;
+    }
+    sentMessages.push(decoded.message);
+    return decoded.message;
   };
   cluster.run(5000);
   return { cluster, sentMessages };

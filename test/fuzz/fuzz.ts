@@ -9,7 +9,9 @@ import { parseArgs } from 'node:util';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Random } from '../../src/core/base/random.ts';
-import { parsePeerMessage } from '../../src/core/messages/peer-codec.ts';
+import { encodeMessage } from '../../src/core/messages/json.ts';
+import type { PeerMessage } from '../../src/core/messages/peer.ts';
+import { formatPeerMessage, parsePeerMessage } from '../../src/core/messages/peer-codec.ts';
 import { parseRequest } from '../../src/host/ipc/client-listener.ts';
 import { REQUESTS } from './corpus.ts';
 import {
@@ -119,6 +121,20 @@ function sendRequests({ cluster }: FuzzCluster, count: number, random: Random, p
 /** Longer than the timeouts of all requests. */
 const MAX_REPLY_TIME = 200_000;
 
+function createXmlPayload(corpus: readonly PeerMessage[], random: Random): string {
+  let xml = JSON.parse(formatPeerMessage(random.pick(corpus))) as string;
+  for (let changes = random.below(4); changes > 0; changes -= 1) xml = mutateXml(xml, random);
+  return JSON.stringify(xml);
+}
+
+function createJsonPayload(corpus: readonly PeerMessage[], random: Random): string {
+  const drawMessage = () => JSON.parse(encodeMessage(random.pick(corpus))) as { body: object };
+  const message = drawMessage();
+  for (let changes = random.below(4); changes > 0; changes -= 1)
+    mutateJson(message, [drawMessage().body], random);
+  return JSON.stringify(message);
+}
+
 function sendMessages(
   { cluster, sentMessages }: FuzzCluster,
   count: number,
@@ -133,9 +149,9 @@ function sendMessages(
   let accepted = 0;
   const corpus = [...sentMessages];
   for (let i = 0; i < count; i += 1) {
-    let xml = JSON.parse(random.pick(corpus)) as string;
-    for (let changes = random.below(4); changes > 0; changes -= 1) xml = mutateXml(xml, random);
-    const payload = random.chance(0.05) ? mutateBytes(JSON.stringify(xml), random) : JSON.stringify(xml);
+    const createPayload = random.pick([createXmlPayload, createJsonPayload]);
+    const wellFormed = createPayload(corpus, random);
+    const payload = random.chance(0.05) ? mutateBytes(wellFormed, random) : wellFormed;
     const parsed = watch(
       problems,
       () => payload,

@@ -7,11 +7,20 @@ import { hasForbiddenCharacter } from './text.ts';
 export interface Shape<T> {
   /** Returns the defect of the value, after the path to its wrong part: `.node is missing`. */
   readonly check: (value: unknown) => string | undefined;
+  /** See `dropUnknownParts`. Absent if a value has no parts. */
+  readonly dropUnknown?: (value: unknown) => unknown;
   /** Never set. It only connects the shape with its type. */
   readonly type?: T;
 }
 
 export type TypeOf<S> = S extends Shape<infer T> ? T : never;
+
+/**
+ * Returns a value from a newer release without the fields that the shape does not declare, so that no code can read them unchecked.
+ * An open record keeps them. The caller must check the result, which still has each other defect.
+ */
+export const dropUnknownParts = (value: unknown, { dropUnknown }: Shape<unknown>): unknown =>
+  dropUnknown === undefined ? value : dropUnknown(value);
 
 interface OptionalShape<T> extends Shape<T> {
   readonly isOptional: true;
@@ -57,6 +66,14 @@ export function record<F extends Fields>(fields: F, options: RecordOptions = {})
       const missing = required.find(name => value[name] === undefined);
       return missing === undefined ? undefined : `.${missing} is missing`;
     },
+    dropUnknown: value => {
+      if (!isObject(value)) return value;
+
+      const known: Record<string, unknown> = options.isOpen === true ? { ...value } : {};
+      for (const [name, shape] of shapes)
+        if (value[name] !== undefined) known[name] = dropUnknownParts(value[name], shape);
+      return known;
+    },
   };
 }
 
@@ -76,6 +93,7 @@ export function variants<K extends string, V extends Readonly<Record<string, Obj
   const byName = new Map(
     Object.entries(shapes).map(([name, shape]) => [name, shape.extend({ [key]: oneOf(name) })]),
   );
+  const findVariant = (name: unknown) => (typeof name === 'string' ? byName.get(name) : undefined);
   return {
     extend: fields =>
       variants(
@@ -84,9 +102,12 @@ export function variants<K extends string, V extends Readonly<Record<string, Obj
       ) as never,
     check: value => {
       if (!isObject(value)) return ' is not an object';
-      const name = value[key];
-      const shape = typeof name === 'string' ? byName.get(name) : undefined;
-      return shape === undefined ? `.${key} is unknown: ${quote(name)}` : shape.check(value);
+      const shape = findVariant(value[key]);
+      return shape === undefined ? `.${key} is unknown: ${quote(value[key])}` : shape.check(value);
+    },
+    dropUnknown: value => {
+      const shape = isObject(value) ? findVariant(value[key]) : undefined;
+      return shape === undefined ? value : dropUnknownParts(value, shape);
     },
   };
 }
@@ -103,6 +124,10 @@ export function oneOf<const T extends string | number>(...values: readonly T[]):
 
 export const either = <First, Second>(first: Shape<First>, second: Shape<Second>): Shape<First | Second> => ({
   check: value => (first.check(value) === undefined ? undefined : second.check(value)),
+  dropUnknown: value => {
+    const asFirst = dropUnknownParts(value, first);
+    return first.check(asFirst) === undefined ? asFirst : dropUnknownParts(value, second);
+  },
 });
 
 /** More entries are never needed in a message. */
@@ -118,16 +143,31 @@ export const list = <T>(shape: Shape<T>): Shape<readonly T[]> => ({
     }
     return undefined;
   },
+  dropUnknown: value => (Array.isArray(value) ? value.map(entry => dropUnknownParts(entry, shape)) : value),
 });
+
+/** A list to which a newer release may add other kinds of entries. `dropUnknownParts` drops those, and keeps the rest. */
+export const openList = <T>(shape: Shape<T>): Shape<readonly T[]> => ({
+  ...list(shape),
+  dropUnknown: value =>
+    Array.isArray(value)
+      ? value.map(entry => dropUnknownParts(entry, shape)).filter(entry => shape.check(entry) === undefined)
+      : value,
+});
+
+const isPair = (value: unknown): value is readonly [unknown, unknown] =>
+  Array.isArray(value) && value.length === 2;
 
 export const pair = <First, Second>(
   first: Shape<First>,
   second: Shape<Second>,
 ): Shape<readonly [First, Second]> => ({
   check: value => {
-    if (!Array.isArray(value) || value.length !== 2) return ' is not a pair';
+    if (!isPair(value)) return ' is not a pair';
     return first.check(value[0]) ?? second.check(value[1]);
   },
+  dropUnknown: value =>
+    isPair(value) ? [dropUnknownParts(value[0], first), dropUnknownParts(value[1], second)] : value,
 });
 
 /** An object with any names. */
@@ -139,6 +179,12 @@ export const dictionary = <T>(shape: Shape<T>): Shape<Readonly<Record<string, T>
       if (problem !== undefined) return `.${quote(name)}${problem}`;
     }
     return undefined;
+  },
+  dropUnknown: value => {
+    if (!isObject(value)) return value;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, entry]) => [name, dropUnknownParts(entry, shape)]),
+    );
   },
 });
 

@@ -20,11 +20,12 @@ export const encodeMessage = (message: unknown): string =>
 /** Decodes a message and checks it whole. */
 export function decodeShape<T>(text: string, shape: Shape<T>): DecodedMessage<T> {
   const decoded = decodeMessage(text);
-  if (!decoded.ok) return decoded;
-  const problem = shape.check(decoded.value);
-  return problem === undefined
-    ? { ok: true, value: decoded.value as T }
-    : failWith(problem.replace(/^[. ]/, ''));
+  return decoded.ok ? checkShape(decoded.value, shape) : decoded;
+}
+
+export function checkShape<T>(value: unknown, shape: Shape<T>): DecodedMessage<T> {
+  const problem = shape.check(value);
+  return problem === undefined ? { ok: true, value: value as T } : failWith(problem.replace(/^[. ]/, ''));
 }
 
 export function decodeMessage(text: string): DecodedMessage {
@@ -43,7 +44,8 @@ function decodeElements(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (depth > MAX_DEPTH) throw new SyntaxError(`values are nested more than ${MAX_DEPTH} levels deep`);
   if (isElement(value)) throw new SyntaxError('an element must be XML text');
-  if (ELEMENT_KEY in value) return decodeElement(value[ELEMENT_KEY]);
+  // The parameters of a resource can have any name, also that of the key.
+  if (ELEMENT_KEY in value && Object.keys(value).length === 1) return decodeElement(value[ELEMENT_KEY]);
   const container = value as Record<string, unknown>;
   for (const key in container) {
     const part = container[key];

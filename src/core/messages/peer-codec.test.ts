@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatXml } from '../xml/format.ts';
 import { parsePeerMessage } from './peer-codec.ts';
 
 const problemOf = (payload: string): string => {
@@ -12,7 +13,6 @@ const findProblem = (xml: string): string => problemOf(JSON.stringify(xml));
 
 test('an invalid message is reported with the wrong field, without an exception', () => {
   assert.match(problemOf('"<message'), /JSON/);
-  assert.match(problemOf('null'), /JSON/);
   assert.match(findProblem('<message'), /^line 1/);
   assert.match(findProblem('<message to="cib"/>'), /newer release/);
   assert.match(findProblem('<message to="weather"><a/></message>'), /newer release/);
@@ -48,4 +48,55 @@ test('an attribute update can have an amount, which must be a number', () => {
     `<message to="attributes"><attrd task="update" attr_name="x" amount="${amount}"/></message>`;
   assert.equal(parsePeerMessage(JSON.stringify(format('-2'))).message.body.amount, -2);
   assert.match(findProblem(format('two')), /^body.amount /);
+});
+
+const parseObject = (to: string, body: object) => parsePeerMessage(JSON.stringify({ to, body }));
+const findObjectProblem = (to: string, body: object): string => problemOf(JSON.stringify({ to, body }));
+
+test('a JSON message loses its unknown fields at each depth, so no machine can read one unchecked', () => {
+  const device = { device: 'pdu', verified: true, priority: 0, unfencesAutomatically: false, delay: 0 };
+  const offer = { kind: 'offer', id: '1', devices: [{ ...device, timeouts: { off: 5 } }] };
+  const newerOffer = { ...offer, new: 1, devices: [{ ...device, new: [], timeouts: { off: 5, new: 'x' } }] };
+  assert.deepEqual(parseObject('fencer', newerOffer).message, { to: 'fencer', body: offer });
+
+  const update = { kind: 'update', operation: 'delete', names: { pattern: '^a', name: 5 } };
+  assert.deepEqual(parseObject('attributes', update).message.body.names, { pattern: '^a' });
+
+  const withPrototype =
+    '{"to":"controller","body":{"kind":"lrm_delete","resource":"a","__proto__":{"node":5}}}';
+  assert.deepEqual(parsePeerMessage(withPrototype).message.body, { kind: 'lrm_delete', resource: 'a' });
+});
+
+test('an invalid JSON message is reported with the wrong field, without an exception', () => {
+  for (const payload of ['null', '5', '[]']) assert.equal(problemOf(payload), 'is not an object');
+  assert.equal(findObjectProblem('weather', {}), 'to is unknown: weather');
+  assert.equal(findObjectProblem('cib', { kind: 'constructor' }), 'body.kind is unknown: constructor');
+  assert.equal(findObjectProblem('cib', { kind: 'round' }), 'body.round is missing');
+  assert.equal(findObjectProblem('cib', { kind: 'round', round: null }), 'body.round is not a text');
+  assert.equal(findObjectProblem('cib', { kind: 'writes', writes: [5] }), 'body.writes[0] is not an object');
+  assert.match(findObjectProblem('cib', { kind: 'round', round: '\0' }), /control character/);
+  assert.match(problemOf(`{"to":${'['.repeat(100_000)}${']'.repeat(100_000)}}`), /JSON/);
+});
+
+test('a JSON message has an element only as XML text', () => {
+  const withCib = (cib: unknown) => ({ kind: 'document', round: '1', cib });
+  assert.equal(formatXml(parseObject('cib', withCib({ '<>': '<cib/>' })).message.body.cib), '<cib/>');
+  for (const cib of ['<cib/>', { '<>': '<cib>' }, { name: 'cib', attributes: [], children: [5] }])
+    assert.match(findObjectProblem('cib', withCib(cib)), /element/);
+});
+
+test('a parameter in a JSON message can have the name that marks an element', () => {
+  const services = [{ node: 'a', resource: 'web', parameters: { '<>': 'x', port: '80' } }];
+  assert.deepEqual(
+    parseObject('controller', { kind: 'lrm_parameters', services }).message.body.services,
+    services,
+  );
+});
+
+test('a JSON message keeps the unknown fields of an event, and loses only the events of an unknown kind', () => {
+  const event = { kind: 'clock', stepMs: 5, id: '1', order: 1, time: 1, author: 'a', newField: true };
+  const events = [{ ...event, kind: 'weather' }, event];
+  assert.deepEqual(parseObject('recorder', { kind: 'events', events, isLate: false }).message.body.events, [
+    event,
+  ]);
 });

@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { PROTOCOL } from '../../core/cluster/protocol.ts';
+import { encodeMessage } from '../../core/messages/json.ts';
+import { formatPeerMessage, parsePeerMessage } from '../../core/messages/peer-codec.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { waitForLocalBus } from './bus-cluster.ts';
@@ -58,3 +61,32 @@ test('the hub refuses a node of a newer version, with the reason', () =>
     hub.close();
     assert.match(answer, /^refused version 99 of the format "local bus"/);
   }));
+
+for (const [form, format] of [
+  ['XML', formatPeerMessage],
+  ['JSON', encodeMessage],
+] as const) {
+  test(`the bus carries a message in ${form}, and the protocol of its sender`, () =>
+    withTemporaryFolder(async folder => {
+      const socket = join(folder, 'bus.socket');
+      const hub = createHub();
+      await hub.listen(socket);
+      const arrival = Promise.withResolvers<string>();
+      const ignore = () => undefined;
+      const receiver = (await waitForLocalBus({ node, socket }, ignore)).join({
+        membership: ignore,
+        message: (_, payload) => arrival.resolve(payload),
+      });
+      const otherNode = { id: nodeId('2'), name: nodeName('b') };
+      const otherCluster = await waitForLocalBus({ node: otherNode, socket }, ignore);
+      const sender = otherCluster.join({ membership: ignore, message: ignore });
+
+      const message = { to: 'cib', body: { kind: 'round', round: 'two\nlines' } } as const;
+      sender.send(node.name, format(message));
+      const payload = await arrival.promise;
+      for (const part of [sender, receiver, hub]) part.close();
+
+      assert.deepEqual(parsePeerMessage(payload), { ok: true, message });
+      assert.equal(receiver.protocolOf(otherNode.name), PROTOCOL.version);
+    }));
+}

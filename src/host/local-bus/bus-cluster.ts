@@ -5,9 +5,14 @@ import type { Cluster, ClusterHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { BusClient } from './bus-client.ts';
 
-/** The bus has no greetings. So each payload, a JSON text with XML, begins with the protocol in a comment. */
-const addProtocol = (payload: string): string => `"<!--${PROTOCOL.version}-->${payload.slice(1)}`;
-const readProtocol = (payload: string): number => Number(/^"<!--(\d{1,6})-->/.exec(payload)?.[1] ?? 1);
+/** The bus has no greetings. So each payload begins with the protocol: a JSON object in a field, and a JSON text with XML in a comment. */
+function addProtocol(payload: string): string {
+  const start = payload.startsWith('{') ? `{"protocol":${PROTOCOL.version},` : `"<!--${PROTOCOL.version}-->`;
+  return `${start}${payload.slice(1)}`;
+}
+
+const readProtocol = (payload: string): number =>
+  Number(/^(?:\{"protocol":|"<!--)(\d{1,6})(?:,|-->)/.exec(payload)?.[1] ?? 1);
 
 /**
  * Resolves when the hub has sent the first membership. A `pacemakerd` that started without one would elect itself as DC.

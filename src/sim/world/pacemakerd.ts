@@ -15,6 +15,7 @@ import { precedesReset } from '../../core/events/event.ts';
 import { assessProblems } from '../../core/health/assessment.ts';
 import type { ExecutorReply } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
+import type { NodeName } from '../../core/model/names.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { Process, type Tracing } from '../base/process.ts';
@@ -71,7 +72,7 @@ export abstract class Pacemakerd {
   /** A layer on the simulated Corosync. `receive` returns a message as it arrives. */
   protected createLayer(
     parts: Omit<ClusterLayerParts, 'node' | 'schedule' | 'membership' | 'ringChange' | 'message'>,
-    receive = (sent: PeerMessage): PeerMessage => sent,
+    receive: (sent: PeerMessage, from: NodeName) => PeerMessage = sent => sent,
   ): ClusterLayer {
     return new ClusterLayer({
       ...parts,
@@ -84,7 +85,7 @@ export abstract class Pacemakerd {
           detectionTime: milliseconds(parts.network.times.detectionTime),
         }),
       ringChange: isPending => this.handle({ kind: 'ring-change', isPending }),
-      message: (from, message) => this.handle({ kind: 'message', from, message: receive(message) }),
+      message: (from, message) => this.handle({ kind: 'message', from, message: receive(message, from) }),
     });
   }
 

@@ -75,7 +75,7 @@ export class SupervisorProcess extends Pacemakerd {
     const boot = String(node.boots);
     this.layer = this.createLayer(
       { network: world.network, index, pid, boot, protocol, random: random.fork(), clock, note, fail },
-      message => world.toReceivedMessage(message),
+      (message, from) => world.toReceivedMessage(message, from),
     );
   }
 
