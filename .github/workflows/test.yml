@@ -35,7 +35,7 @@ jobs:
   alpine:
     runs-on: ubuntu-latest
     container:
-      image: node:24-alpine
+      image: node:26-alpine
       options: --init
     timeout-minutes: 45
     steps:
