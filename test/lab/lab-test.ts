@@ -33,7 +33,11 @@ export function testOnHosts(
 /** A package in the folder that the environment variable `PACEMAKER_PACKAGES` names. Tests use it, and build none. */
 export function findBuiltPackage(name: string, format = 'deb'): string | undefined {
   const folder = process.env.PACEMAKER_PACKAGES;
-  return folder && globSync(join(folder, `${name}[_-][0-9]*.${format}`))[0];
+  if (!folder) return undefined;
+
+  // The folder can still have the package of the release before.
+  const files = globSync(join(folder, `${name}[_-][0-9]*.${format}`));
+  return files.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1);
 }
 
 /** Builds the package of this tree. Returns its path on the hosts. */
