@@ -1,7 +1,7 @@
 /** The tests on several hosts that CI can run, and the folders that each of them tests. A name stands for `test/lab/NAME.test.ts`. */
 
 /**
- * The minutes of each test on two processors. A file that is missing here is a campaign, which CI never runs: it takes more than seven
+ * The minutes of each test on two processors. A file that is missing here never runs in CI: it takes more than seven
  * minutes, needs an idle machine, or downloads something.
  */
 export const LAB_MINUTES: Readonly<Record<string, number>> = {
@@ -24,7 +24,6 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'fence-agents': 0.5,
   'fencing-health': 0.5,
   'fencing-manual': 2.5,
-  'first-cluster': 1,
   'galera-access': 5,
   'galera-set-up': 7,
   gate: 4,
@@ -107,8 +106,8 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/core/cluster src/host/corosync', 'node-list crashed-corosync safety upgrade'],
   ['src/core/messages', 'upgrade'],
   ['src/core/ipc src/host/libqb src/host/sbd', 'sbd dlm remote-tools'],
-  ['src/core/cib src/core/model schema', 'upgrade first-cluster'],
-  ['src/core/scheduler src/core/status src/core/operation-history', 'first-cluster exerciser'],
+  ['src/core/cib src/core/model schema', 'upgrade'],
+  ['src/core/scheduler src/core/status src/core/operation-history', 'exerciser'],
   ['src/core/healing src/core/rehearsal src/core/injection', 'dying-units healing-upgrade failed-stops'],
   ['src/core/health', 'fencing-health quorum-device-health causes start-and-stop'],
   ['src/node-check src/observation', 'refusals fencing-health own-application'],
@@ -129,7 +128,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/crmsh/procedures src/planning', 'procedures restore roll drill'],
   ['src/planning/procedures/deploy src/planning/procedures/rebalance', 'copies procedures'],
   ['src/crmsh/agents src/planning/agents', 'slow-unit agents-manual'],
-  ['src/crmsh', 'first-cluster agents-manual git'],
+  ['src/crmsh', 'agents-manual git'],
   [
     'src/host/agents/systemd-timer.ts src/host/watch/job-watch.ts src/host/watch/timer-watch.ts src/host/watch/read-job.ts src/host/watch/due-times.ts src/core/events/jobs.ts src/core/daemons/recorder/jobs.ts',
     'jobs',
