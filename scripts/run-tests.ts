@@ -1,7 +1,7 @@
 /**
  * `run-tests.ts PART [--list]` runs a part of the tests. Each test that needs no root is `short` unless its file is named `*.long.test.ts`.
  * A part appends its skipped tests to the file SKIPPED_TESTS, and `run-tests.ts skipped FILE` runs those.
- * `lab` has the tests on several hosts that the last changes need.
+ * `lab` has the tests on several hosts that the last changes need. It appends all its results to the file LAB_RESULTS.
  */
 import { appendFileSync } from 'node:fs';
 import {
@@ -31,6 +31,10 @@ function listSkippedJobs(list: string | undefined): Job[] {
   }));
 }
 
+function appendResults(file: string | undefined, results: readonly Result[]): void {
+  if (file) appendFileSync(file, results.map(result => `${JSON.stringify(result)}\n`).join(''));
+}
+
 const inOnePhase = (title: string, jobs: readonly Job[], concurrency: number): Phase[] => [
   { title, queues: [{ jobs, concurrency }] },
 ];
@@ -54,8 +58,11 @@ if (operands.includes('--list')) {
     console.log(`== ${phase.title}: ${listFiles(phase).length} files`);
     results.push(...(await runQueues(phase.queues)));
   }
-  const list = process.env.SKIPPED_TESTS;
-  for (const result of results) if (list && result.skip) appendFileSync(list, `${JSON.stringify(result)}\n`);
+  appendResults(
+    process.env.SKIPPED_TESTS,
+    results.filter(({ skip }) => skip),
+  );
+  if (part === 'lab') appendResults(process.env.LAB_RESULTS, results);
   printSlowestFiles(results);
   printTotal(results);
   if (results.some(isFailed)) process.exitCode = 1;

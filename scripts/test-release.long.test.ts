@@ -86,6 +86,46 @@ test('a changed page opens only the jobs that read it, and a new page the whole 
   assert.ok(listOpenJobs('touch new.md').includes('lab/sbd'));
 });
 
+test('a campaign expires with the third release after its pass, also from 0.9.0 to 0.10.0', context => {
+  const run = createProject(context);
+  const setVersion = version => `echo '{"version":"${version}"}' >package.json; commit`;
+  run(`cd first; ${setVersion('0.7.0')}; ${PASS_ALL}; ${setVersion('0.8.0')}; ${setVersion('0.9.0')}`);
+  assert.doesNotMatch(run('cd first; echo >>package.json; commit; release --verify', 1), /sim\/seeds/);
+  assert.match(
+    run(`cd first; ${setVersion('0.10.0')}; release --verify`, 1),
+    /^sim\/seeds has last passed in 0\.7\.0/m,
+  );
+});
+
+/** `gate` has other rounds in CI than as a campaign. */
+const CI_LABS = { guide: {}, gate: {}, sbd: { error: 'wrong' }, web: { skip: 'no browser' } };
+
+/** Adds these tests on hosts, and the folder `ci` as `.ci/run` leaves it. */
+const CI_RUN = `mkdir -p ci first/test/lab; echo 9 >ci/local-seconds
+${Object.entries(CI_LABS)
+  .map(([name, outcome]) => {
+    const file = `test/lab/${name}.test.ts`;
+    return `touch first/${file}; echo '${JSON.stringify({ title: name, files: [file], ...outcome })}' >>ci/lab-results`;
+  })
+  .join('\n')}
+cd first; commit; git rev-parse HEAD >../ci/commit`;
+
+const listPassed = (output: string) => output.match(/(?<=^passed +\w+ +)\S+/gm);
+
+test('the gate does not repeat the jobs that CI has passed whole on the same commit', context => {
+  const run = createProject(context);
+  const output = run(`${CI_RUN}; release --record ../ci; release --list`);
+  assert.deepEqual(listPassed(output), ['tests', 'manual', 'lab/guide']);
+});
+
+test('a run of CI does not count with a skipped test, other packages or another commit', context => {
+  const run = createProject(context);
+  run(`${CI_RUN}; echo '{"title":"sbd","skip":"no watchdog"}' >../ci/local-skips`);
+  assert.match(run('cd first; export PACEMAKER_PACKAGES=old; release --record ../ci', 1), /a variable/);
+  assert.deepEqual(listPassed(run('cd first; release --record ../ci; release --list')), ['lab/guide']);
+  assert.match(run('cd first; touch change; commit; release --record ../ci', 1), /one commit/);
+});
+
 test('--verify refuses the results of a commit that is no ancestor, even if it has the same files', context => {
   const run = createProject(context);
   run(`cd first; ${PASS_ALL}; git checkout -q --orphan rewritten; commit`);

@@ -4,16 +4,19 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join, matchesGlob, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { affectsJob } from './release/changes.ts';
+import { findCiSeconds, readCiCommit } from './release/ci-passes.ts';
 import {
+  countLaterReleases,
   fail,
   findRelease,
   findTestedCommit,
   isCommitted,
-  listEditedPages,
+  listChanges,
   runGit,
 } from './release/commits.ts';
 import { findFirstSeed, listReleaseJobs, type ReleaseJob } from './release/jobs.ts';
-import { formatNeed, isMet, type Need, provide, ROOT } from './release/needs.ts';
+import { formatNeed, hasSelectingVariable, isMet, type Need, provide, ROOT } from './release/needs.ts';
 import { formatReport, isUnedited, parseReport, REPORT_PATH } from './release/report.ts';
 import { type JobResult, Results } from './release/results.ts';
 import { runJobs } from './release/run.ts';
@@ -31,15 +34,16 @@ const USAGE = `Usage: npm run test:release -- [OPTION...] [JOB...]
 
 Runs the jobs of the gate that have not passed on this code. JOB is a name or a pattern, such as 'sim/*', and can also select campaigns.
 
-  --list     print the jobs, their results, and what they lack
-  --jobs N   number of jobs at a time (default: 2)
-  --verify   check that the gate has passed on this code, and each campaign on its last commit`;
+  --list           print the jobs, their results, and what they lack
+  --jobs N         number of jobs at a time (default: 2)
+  --verify         check that the gate has passed on this code, and that each campaign has a pass that counts
+  --record FOLDER  for .ci/run: store the jobs that it has passed`;
 
 function readArguments() {
   const flag = { type: 'boolean' } as const;
   try {
     return parseArgs({
-      options: { help: flag, list: flag, verify: flag, jobs: { type: 'string' } },
+      options: { help: flag, list: flag, verify: flag, jobs: { type: 'string' }, record: { type: 'string' } },
       allowPositionals: true,
     });
   } catch (error) {
@@ -73,15 +77,17 @@ const reported = readReport();
 const waivers: Waivers = JSON.parse(readFileSync(WAIVERS_PATH, 'utf8'));
 const testedCommits = history.filter(commit => commit === results.commit || existsSync(join(folder, commit)));
 
-function isPresentCode({ isGate, readsPage }: ReleaseJob, commit: string): boolean {
-  const pages = listEditedPages(commit);
-  if (pages === undefined) return false;
-  return isGate ? !pages.some(page => readsPage?.(page)) : pages.length === 0;
-}
+const isPresentCode = (job: ReleaseJob, commit: string): boolean =>
+  listChanges(commit)?.every(change => !affectsJob(change, job)) ?? false;
 
 function judgeWith(job: ReleaseJob, stored: readonly JobResult[]): Verdict {
   const result = findLastResult(job, { stored, reported: reported.get(job.name) }, history);
-  return judgeJob(job, { result, isPresentCode: commit => isPresentCode(job, commit), waivers });
+  return judgeJob(job, {
+    result,
+    isPresentCode: commit => isPresentCode(job, commit),
+    countLaterReleases,
+    waivers,
+  });
 }
 
 function judge(job: ReleaseJob): Verdict {
@@ -89,7 +95,7 @@ function judge(job: ReleaseJob): Verdict {
   return judgeWith(job, stored);
 }
 
-/** A campaign that a person names runs once on each commit. */
+/** A campaign that a person names runs once on each commit, and a figure only if its code has changed. */
 function isDue(job: ReleaseJob): boolean {
   const { result, state } = judge(job);
   return state !== 'passed' || result === undefined || !isPresentCode(job, result.commit);
@@ -171,7 +177,9 @@ function describeFault({ job, state, result }: Verdict): string {
   const foreignCommit = result === undefined ? reported.get(job.name)?.commit : undefined;
   if (foreignCommit !== undefined)
     return `${job.name} has run on ${foreignCommit}, which is no ancestor of this commit`;
-  return `${job.name} has not passed${job.isGate ? ' on this code' : ''}`;
+  if (job.isGate) return `${job.name} has not passed on this code`;
+  if (result === undefined) return `${job.name} has not passed`;
+  return `${job.name} has last passed in ${findRelease(result.commit)}, which no longer counts`;
 }
 
 /** The report alone must suffice, and no later result of this clone may contradict it. */
@@ -181,7 +189,22 @@ function verifyReport(): void {
   if (faults.length > 0) fail([...new Set(faults)].join('\n'));
 }
 
+/** A stored result stays, so a pass in CI hides no failure of the same commit. */
+function recordCiPasses(ciFolder: string): void {
+  if (readCiCommit(ciFolder) !== history[0] || !isUnchanged())
+    fail('CI has not run on the files of one commit.');
+  if (hasSelectingVariable()) fail('CI has run with a variable that selects other tests, hosts or packages.');
+
+  for (const job of all) {
+    const seconds = findCiSeconds(job, ciFolder, waivers);
+    if (seconds === undefined || results.read(job.name) !== undefined) continue;
+    const earlierFailures = listFailures(judge(job).result, version, findRelease);
+    results.write(job.name, { commit: results.commit, seconds, earlierFailures });
+  }
+}
+
 if (values.help) console.log(USAGE);
+else if (values.record !== undefined) recordCiPasses(values.record);
 else if (values.verify) verifyReport();
 else if (values.list) {
   for (const job of selected) printJob(job);

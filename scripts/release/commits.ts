@@ -17,11 +17,10 @@ export function runGit(...words: string[]): string {
 
 function memoizeByCommit<Value>(compute: (commit: string) => Value): (commit: string) => Value {
   const values = new Map<string, Value>();
-  return commit => {
-    if (!values.has(commit)) values.set(commit, compute(commit));
-    return values.get(commit) as Value;
-  };
+  return commit => values.getOrInsertComputed(commit, compute);
 }
+
+const listLines = (text: string): readonly string[] => (text === '' ? [] : text.split('\n'));
 
 /** A commit that changes only the report has the results of its parent. */
 export const findTestedCommit = (): string => runGit('rev-list', '--max-count=1', 'HEAD', ...READ_FILES);
@@ -32,16 +31,22 @@ export const findRelease = memoizeByCommit<string>(
   commit => JSON.parse(runGit('show', `${commit}:package.json`)).version,
 );
 
-/**
- * Returns the pages whose text has changed since an ancestor, or `undefined` if anything else has changed.
- * A new or deleted page is such a change, because the packages then have other files.
- */
-export const listEditedPages = memoizeByCommit<readonly string[] | undefined>(commit => {
+/** Counts the versions that `package.json` has got since an ancestor. The history orders them, so no two numbers are compared. */
+export const countLaterReleases = memoizeByCommit<number>(commit => {
+  const changes = listLines(runGit('rev-list', `${commit}..HEAD`, '--', 'package.json'));
+  return new Set(changes.map(findRelease)).difference(new Set([findRelease(commit)])).size;
+});
+
+export interface Change {
+  readonly file: string;
+  /** The file is neither new nor deleted. */
+  readonly isEdit: boolean;
+}
+
+/** Returns the changes since an ancestor, or `undefined` while some are not committed. */
+export const listChanges = memoizeByCommit<readonly Change[] | undefined>(commit => {
   if (!isCommitted()) return undefined;
 
   const changes = runGit('diff', '--name-status', '--no-renames', commit, 'HEAD', ...READ_FILES);
-  const lines = changes === '' ? [] : changes.split('\n');
-  return lines.every(line => /^M\t.*\.md$/.test(line))
-    ? lines.map(line => line.slice('M\t'.length))
-    : undefined;
+  return listLines(changes).map(line => ({ file: line.slice('M\t'.length), isEdit: line.startsWith('M') }));
 });

@@ -1,6 +1,6 @@
 /** The jobs of a release: the gate, which tests each subject once, and the campaigns. */
 import { globSync } from 'node:fs';
-import { readsPage } from '../tests/test-inputs.ts';
+import { listTestSources, readsPage } from '../tests/test-inputs.ts';
 import {
   ANSIBLE_ROLE,
   CONFORMANCE,
@@ -24,11 +24,20 @@ export interface ReleaseJob {
   readonly minutes: number;
   /** It measures a time, or uses all processors. */
   readonly runsAlone?: boolean;
-  /** It counts only if it has run on the released code. A campaign counts on any commit. */
+  /** It counts only if it has run on the released code. A campaign counts on any commit, until it expires. */
   readonly isGate?: boolean;
   /** A change of a page repeats only the jobs of the gate that read it. Absent if the job reads none. */
   readonly readsPage?: (page: string) => boolean;
+  /** The same for a test or its helper. */
+  readonly runsTestSource: (file: string) => boolean;
+  /** It gives a figure of the manual, which depends on these files and folders. */
+  readonly measuredPaths?: readonly string[];
+  /** `.ci/run` does the same: in its parts without hosts, or if it selects this file. */
+  readonly partOfCi?: 'local' | { readonly labFile: string };
 }
+
+/** By default, a job runs the files in its command, and the helpers that these import. */
+type JobDefinition = Omit<ReleaseJob, 'runsTestSource'> & Partial<Pick<ReleaseJob, 'runsTestSource'>>;
 
 /** Together they must fit into two hours on two processors. */
 export const GATE: readonly string[] = [
@@ -55,6 +64,17 @@ const RPM = needPackages('rpm rpmlint lintian createrepo-c dnf zypper');
 const BUSYBOX = needPackages('busybox');
 const GUESTS = needPackages('libfaketime policycoreutils');
 
+/** The code whose speed the figures show. */
+const DAEMONS = [
+  'src/core/daemons',
+  'src/core/cluster',
+  'src/core/messages',
+  'src/core/scheduler',
+  'src/host',
+];
+const POSTGRESQL_AGENT = ['src/postgresql', 'src/core/postgresql', 'src/core/replication', 'src/agents'];
+const COMMANDS = ['bin', 'src/tools', 'src/client', 'src/programs', 'src/core/cib', 'src/core/report'];
+
 const runTests = (files: string, variables = ''): string =>
   `${variables} node --test --test-concurrency=1 --test-reporter=spec --test-reporter-destination=stdout ` +
   `--test-reporter=./scripts/tests/reporter.cjs --test-reporter-destination="$SKIPPED_TESTS" ${files}`;
@@ -77,7 +97,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/database-crashes': { minutes: 15 },
   'lab/deployments': { minutes: 10 },
   'lab/false-alarms': { minutes: 15 },
-  'lab/fast-fencing': { minutes: 24 },
+  'lab/fast-fencing': { minutes: 24, measuredPaths: ['src/core/daemons/fencer', 'agents/fence'] },
   'lab/gate': { variables: 'ROUNDS=20', minutes: 8 },
   'lab/gate-faults': { minutes: 13 },
   'lab/healing-defaults': { minutes: 15 },
@@ -93,7 +113,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/outside-tools': { needs: [MONITORING_SCRIPTS], minutes: 10 },
   'lab/postgresql': { minutes: 45 },
   'lab/postgresql-backups': { needs: [needPostgresql(17)], minutes: 15 },
-  'lab/postgresql-idle-cost': { needs: [PATRONI], runsAlone: true },
+  'lab/postgresql-idle-cost': { needs: [PATRONI], runsAlone: true, measuredPaths: POSTGRESQL_AGENT },
   'lab/postgresql-judge': { variables: 'SERVERS=3 RANDOM_FAULTS=20', minutes: 45 },
   'lab/postgresql-subscriber': { needs: [needPostgresql(18)], minutes: 12 },
   'lab/quiet-day': { minutes: 8 },
@@ -115,18 +135,20 @@ function createLabJob(
   name: string,
   file: string,
   { variables, needs = [], ...rest }: LabSettings = {},
-): ReleaseJob {
+): JobDefinition {
+  const runsAsInCi = variables === undefined && needs.every(({ folders }) => folders === undefined);
   return {
     name,
     command: runTests(file, variables),
     needs: [...LAB, ...needs],
     minutes: 4,
     readsPage: page => readsPage(file, page),
+    ...(runsAsInCi && { partOfCi: { labFile: file } }),
     ...rest,
   };
 }
 
-function listLabJobs(): readonly ReleaseJob[] {
+function listLabJobs(): readonly JobDefinition[] {
   const judge = 'test/lab/postgresql-judge.test.ts';
   const ofFiles = globSync('test/{lab,guests}/*.test.ts')
     .sort()
@@ -148,26 +170,28 @@ function listLabJobs(): readonly ReleaseJob[] {
       variables: 'MANAGER=patroni SERVERS=3 FAULTS=crash,power,standby,isolation,disk',
       needs: [PATRONI],
       minutes: 15,
+      measuredPaths: POSTGRESQL_AGENT,
     }),
   ];
 }
 
-const createSimulation = (name: string, options: string, minutes: number): ReleaseJob => ({
+const createSimulation = (name: string, options: string, minutes: number): JobDefinition => ({
   name: `sim/${name}`,
   command: `node src/sim/main.ts ${options} --keep-going --jobs 1`,
   needs: [],
   minutes,
 });
 
-const createFigure = (name: string, words: string, minutes: number): ReleaseJob => ({
+const createFigure = (name: string, words: string, minutes: number, paths = DAEMONS): JobDefinition => ({
   name: `figures/${name}`,
   command: `node bench/${words}`,
   needs: LAB,
   minutes,
   runsAlone: true,
+  measuredPaths: ['bench', ...paths],
 });
 
-const createWorkstation = (system: 'macos' | 'alpine'): ReleaseJob => ({
+const createWorkstation = (system: 'macos' | 'alpine'): JobDefinition => ({
   name: `systems/${system}`,
   command: `test/systems/workstation ${system} && test/systems/workstation ${system} 'npm test'`,
   needs: [...LAB, BUSYBOX, needPackages('musl binutils')],
@@ -178,13 +202,28 @@ const createWorkstation = (system: 'macos' | 'alpine'): ReleaseJob => ({
 const FULL_SWEEPS =
   'test/procedures/*sweep.long.test.ts test/models/postgresql.long.test.ts src/sim/supported-size.long.test.ts src/crmsh/setup/remote-sweep.test.ts';
 
-/** These read every page. The job `manual` repeats them after a change of a page, in the place of the long job `tests`. */
-const MANUAL_TESTS = 'test/manual/*.test.ts test/tidy/*.test.ts';
+/**
+ * These read every page, and the sources of the tests on hosts. The job `manual` repeats them and the static checks after a change of such a
+ * file, in the place of the long job `tests`.
+ */
+const MANUAL_TESTS = 'test/manual/*.test.ts test/tidy/*.test.ts scripts/*/*.test.ts';
 
-const isReadByOtherTests = (page: string): boolean =>
-  globSync('{src,packaging,test}/**/*.test.ts')
-    .filter(file => !/^test\/(?:manual|tidy|lab|guests)\//.test(file))
-    .some(file => readsPage(file, page));
+const isOnHosts = (file: string): boolean => /^test\/(?:lab|guests)\//.test(file);
+
+/** The tests that only the job `tests` runs. */
+const listOtherTests = (): readonly string[] =>
+  globSync('{src,packaging,test}/**/*.test.ts').filter(
+    file => !isOnHosts(file) && !/^test\/(?:manual|tidy)\//.test(file),
+  );
+
+const isImported = (source: string, files: readonly string[]): boolean =>
+  files.some(file => listTestSources(file).includes(source));
+
+const completeJob = (job: JobDefinition): ReleaseJob => ({
+  runsTestSource: source => isImported(source, globSync(job.command.match(/\S+\.ts\b/g) ?? [])),
+  ...job,
+  isGate: GATE.includes(job.name),
+});
 
 /** Each release has new seeds. A new commit has the same ones, so that only a correction gets rid of a seed that fails. */
 export const findFirstSeed = (version: string): number =>
@@ -192,16 +231,26 @@ export const findFirstSeed = (version: string): number =>
 
 export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
   const seeds = (count: number): string => `--seeds ${firstSeed}..${firstSeed + count - 1}`;
-  const jobs: readonly ReleaseJob[] = [
+  const jobs: readonly JobDefinition[] = [
     {
       name: 'tests',
       command: 'bash .ci/run --without-labs',
       needs: [...LAB, CONFORMANCE, PACEMAKER_SOURCE],
       minutes: 30,
       runsAlone: true,
-      readsPage: isReadByOtherTests,
+      readsPage: page => listOtherTests().some(file => readsPage(file, page)),
+      runsTestSource: source => !isOnHosts(source) || isImported(source, listOtherTests()),
+      partOfCi: 'local',
     },
-    { name: 'manual', command: runTests(MANUAL_TESTS), needs: [], minutes: 1, readsPage: () => true },
+    {
+      name: 'manual',
+      command: `sh scripts/check; node_modules/.bin/knip --no-progress; ${runTests(MANUAL_TESTS)}`,
+      needs: [],
+      minutes: 2,
+      readsPage: () => true,
+      runsTestSource: () => true,
+      partOfCi: 'local',
+    },
     {
       name: 'services',
       command: runTests('test/services/table.long.test.ts', 'FULL_SWEEP=1'),
@@ -244,11 +293,11 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       minutes: 5,
     },
     createFigure('outages', 'beside-pacemaker.ts --outages', 36),
-    createFigure('commands', 'beside-pacemaker.ts --small --rest 35', 4),
+    createFigure('commands', 'beside-pacemaker.ts --small --rest 35', 4, [...DAEMONS, ...COMMANDS]),
     createFigure('costs', 'beside-pacemaker.ts --costs --hosts 4 --resources 400 --rounds 3', 4),
     createFigure('keepalived', 'beside-keepalived.ts', 60),
     // With 100 resources on two slow cores, Pacemaker kills its own busy CIB manager, and the node is fenced.
     createFigure('eight-hosts', 'beside-pacemaker.ts --hosts 8 --resources 50', 10),
   ];
-  return jobs.map(job => ({ ...job, isGate: GATE.includes(job.name) }));
+  return jobs.map(completeJob);
 }

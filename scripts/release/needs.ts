@@ -19,6 +19,9 @@ const RELEASE_CACHE = process.env.RELEASE_CACHE ?? '/var/cache/pacemaker-ts-rele
 const SELECTING =
   /^(?:LAB_ROOT|POSTGRESQL_BINDIR|PACEMAKER_(?:PACKAGES|REFERENCE)|MATRIX_\w+|NIGHT_\w+|MANAGER|FAULTS|ROUNDS|(?:FAULT|IDLE)_SECONDS)$/;
 
+export const hasSelectingVariable = (): boolean =>
+  Object.keys(process.env).some(name => SELECTING.test(name));
+
 const listFolders = ({ folders = {} }: Need): readonly (readonly [string, string])[] =>
   Object.entries(folders).map(([name, path]) => [name, process.env[name] ?? `${RELEASE_CACHE}/${path}`]);
 

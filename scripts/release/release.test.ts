@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, test } from 'node:test';
-import { GATE, LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
+import { affectsJob } from './changes.ts';
+import { findFirstSeed, GATE, LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
 import { formatReport, isUnedited, parseReport } from './report.ts';
 import { Results } from './results.ts';
 import { runJobs } from './run.ts';
@@ -38,7 +39,8 @@ async function run(commands, options = {}) {
   });
   return {
     results,
-    judge: (name, waivers = {}) => judgeJob({ name }, { result: results.read(name), waivers }).state,
+    judge: (name, waivers = {}) =>
+      judgeJob({ name }, { result: results.read(name), countLaterReleases: () => 0, waivers }).state,
   };
 }
 
@@ -100,7 +102,12 @@ test('a repetition on the same commit ends the failure of a job of the gate, but
 
 test('a job of the gate counts only on the present code, and cannot be waived', () => {
   const judge = (job, result) =>
-    judgeJob(job, { result, isPresentCode: commit => commit === 'bb', waivers: { [job.name]: 'why' } }).state;
+    judgeJob(job, {
+      result,
+      isPresentCode: commit => commit === 'bb',
+      countLaterReleases: () => 0,
+      waivers: { [job.name]: 'why' },
+    }).state;
   const results = [pass('bb'), pass('aa'), fail('bb'), fail('aa'), undefined];
   assert.deepEqual(
     results.map(result => judge(GATE_JOB, result)),
@@ -110,6 +117,62 @@ test('a job of the gate counts only on the present code, and cannot be waived', 
     results.map(result => judge(CAMPAIGN, result)),
     ['passed', 'passed', 'failed', 'failed', 'waived'],
   );
+});
+
+test('the pass of a campaign expires after two releases, and its failure never', () => {
+  const judge = (result, releases) =>
+    judgeJob(CAMPAIGN, { result, countLaterReleases: () => releases, waivers: {} }).state;
+  assert.equal(judge(pass('aa'), 2), 'passed');
+  assert.equal(judge(pass('aa'), 3), 'open');
+  assert.equal(judge(fail('aa'), 3), 'failed');
+});
+
+test('a figure is measured again in the first release in which its code has changed', () => {
+  const judge = ({ releases, hasChanged }) =>
+    judgeJob(
+      { name: 'figures/outages', measuredPaths: [] },
+      {
+        result: pass('aa'),
+        isPresentCode: () => !hasChanged,
+        countLaterReleases: () => releases,
+        waivers: {},
+      },
+    ).state;
+  assert.equal(judge({ releases: 0, hasChanged: true }), 'passed');
+  assert.equal(judge({ releases: 1, hasChanged: true }), 'open');
+  assert.equal(judge({ releases: 2, hasChanged: false }), 'passed');
+  assert.equal(judge({ releases: 3, hasChanged: false }), 'open');
+});
+
+const listAffected = (file, jobs) =>
+  jobs.filter(job => affectsJob({ file, isEdit: true }, job)).map(({ name }) => name);
+
+test('a changed test opens its own jobs and the static checks, and any other source the whole gate', () => {
+  const gate = listReleaseJobs(1).filter(({ isGate }) => isGate);
+  assert.deepEqual(listAffected('test/lab/sbd.test.ts', gate), ['manual', 'lab/sbd']);
+  assert.deepEqual(listAffected('test/lab/night.test.ts', gate), ['manual']);
+  assert.deepEqual(listAffected('src/core/base/shape.test.ts', gate), ['tests', 'manual']);
+  assert.deepEqual(listAffected('test/services/table.long.test.ts', gate), ['tests', 'manual', 'services']);
+
+  const usersOfHelper = listAffected('test/lab/releases.ts', gate);
+  assert.ok(['tests', 'lab/upgrade', 'lab/twin'].every(name => usersOfHelper.includes(name)));
+  assert.ok(!usersOfHelper.includes('sim/fresh-seeds'));
+  assert.ok(listAffected('test/lab/web-client.ts', gate).includes('lab/adopt'), 'copied by a helper');
+
+  for (const file of ['src/core/base/shape.ts', 'test/lab/agents.sh', 'test/lab/program/main.ts'])
+    assert.equal(listAffected(file, gate).length, gate.length, file);
+});
+
+test('a figure depends on the code that it measures, and not on the tests of that code', () => {
+  const figures = listReleaseJobs(1).filter(({ name }) => name.startsWith('figures/'));
+  assert.deepEqual(listAffected('src/postgresql/main.ts', figures), ['figures/patroni']);
+  assert.deepEqual(listAffected('src/tools/crm-mon.ts', figures), ['figures/commands']);
+  assert.deepEqual(listAffected('src/host/pacemakerd.test.ts', figures), []);
+  assert.deepEqual(listAffected('src/page/frame.tsx', figures), []);
+});
+
+test('a release with two digits has seeds after those of the release before', () => {
+  assert.ok(findFirstSeed('0.10.0') >= findFirstSeed('0.9.0') + 10_000);
 });
 
 test('the result on the later commit counts, whether the report or this clone has it', () => {
@@ -202,6 +265,9 @@ test('the list names only jobs and files that exist', () => {
       jobs.some(job => job.name === name),
       name,
     );
-  for (const file of jobs.flatMap(({ command }) => command.match(/\S+\.ts\b/g) ?? []))
-    assert.notDeepEqual(globSync(file), [], file);
+  const listFiles = ({ command, measuredPaths = [] }) => [
+    ...(command.match(/\S+\.ts\b/g) ?? []),
+    ...measuredPaths,
+  ];
+  for (const file of jobs.flatMap(listFiles)) assert.notDeepEqual(globSync(file), [], file);
 });

@@ -10,7 +10,7 @@ const COMMIT_DIGITS = 10;
 const INTRODUCTION = `# The last result of each job
 
 \`npm run test:release\` writes this file, and refuses it after an edit. The gate runs on the released code. A campaign runs when its subject
-has changed, so its result can be that of an earlier release. The last column has a commit for each failure in that release after which the job was repeated.`;
+has changed, so its result can be that of one of the two releases before. The last column has a commit for each failure in that release after which the job was repeated.`;
 
 const COLUMNS = ['result', 'release', 'commit', 'seconds', 'repeated after failing on'];
 

@@ -7,7 +7,7 @@ import { type Result, readJsonLines } from '../tests/jobs.ts';
 import type { ReleaseJob } from './jobs.ts';
 import { getVariables } from './needs.ts';
 import type { Results } from './results.ts';
-import type { Waivers } from './verdicts.ts';
+import { listUnwaivedSkips, type Waivers } from './verdicts.ts';
 
 /** Times the estimate. */
 const PATIENCE = 10;
@@ -87,9 +87,9 @@ async function runJob(job: ReleaseJob, options: RunOptions): Promise<void> {
   const start = performance.now();
   const failure = await execute(job, options);
   if (signal.aborted || !isUnchanged()) return;
-  const skips = readJsonLines<Result>(list)
-    .filter(({ title, skip }) => skip && !waivers[`${job.name}: ${title}`])
-    .map(({ title, skip }) => `skipped "${title}": ${skip}`);
+  const skips = listUnwaivedSkips(job.name, readJsonLines<Result>(list), waivers).map(
+    ({ title, skip }) => `skipped "${title}": ${skip}`,
+  );
 
   const result = {
     commit: results.commit,

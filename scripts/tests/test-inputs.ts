@@ -6,7 +6,8 @@ import { dirname, join } from 'node:path';
 const PAGE_READER = 'test/manual/pages.ts';
 
 const COMMENT_LINE = /^\s*(?:\/\/|\/\*|\*).*$/gm;
-const RELATIVE_IMPORT = /(?<=\bfrom '|\bimport ?\(?')\.[^']+\.ts(?=')/g;
+/** A program that a test copies to its hosts counts as an import. */
+const RELATIVE_IMPORT = /(?:(?<=\bfrom '|\bimport ?\(?')\.|(?<=\bimport\.meta\.dirname, '))[^']+\.ts(?=')/g;
 /** As in `'operating/fencing.md#levels'`. A part can be a placeholder of a template. */
 const PAGE_NAME = /(?:[\w./-]|\$\{[^}]*\})+\.md\b/g;
 
