@@ -216,7 +216,7 @@ function fillRecipe(recipe: RecipeLine, target: Target): Filled | Failure {
 }
 
 /** The set-up of a database finds these parameters of its server on the hosts. */
-const HOST_FACTS = ['pgdata', 'bindir', 'port', 'datadir', 'socket'];
+const HOST_FACTS = ['pgdata', 'bindir', 'port', 'datadir', 'socket', 'log'];
 
 /** Only `crm script run` can prepare the hosts and choose the data that count. It creates the server in its last step. */
 function fillDatabase(

@@ -3,12 +3,7 @@
 import { check } from './conditions.ts';
 import type { Template, TerminalRecipe } from './definition.ts';
 import * as types from './parameter-types.ts';
-
-const REPLACE = {
-  type: types.NAMES,
-  help: 'nodes whose data may be replaced by a copy, with commas between them',
-  isOptional: true,
-} as const;
+import { CLONE_WITH_ADDRESS, SET_UP_PARAMETERS, TAKEOVER_PARAMETERS } from './replicated-database.ts';
 
 export const SETUP: TerminalRecipe = {
   title: 'PostgreSQL',
@@ -43,24 +38,12 @@ export const SETUP: TerminalRecipe = {
     },
   ],
   parameters: {
-    ip: {
-      type: types.ADDRESS,
-      help: 'IP address for the clients; required at the first run',
-      isOptional: true,
-    },
-    primary: {
-      type: types.NAME,
-      help: 'node that has the data; required at the first run',
-      isOptional: true,
-    },
-    replace: REPLACE,
+    ...SET_UP_PARAMETERS,
     keep: {
       type: types.BOOLEAN,
       help: 'false: delete the replaced data first, where two copies do not fit',
       isOptional: true,
     },
-    cidr_netmask: { type: types.NETMASK, help: 'length of the network part, such as 24', isOptional: true },
-    strict: { type: types.BOOLEAN, help: 'true: commits wait while there is no standby', isOptional: true },
     pgdata: {
       type: types.PATH,
       help: 'data folder, if the installation has several or an unusual one',
@@ -71,11 +54,7 @@ export const SETUP: TerminalRecipe = {
   text: `primitive {id}-server ocf:pacemaker:PostgreSQL params pgdata={pgdata} bindir={bindir} strict={strict} \\
   op start timeout=60s op stop timeout=120s op promote timeout=600s op demote timeout=180s op notify timeout=60s \\
   op monitor interval=2s timeout=60s role=Promoted op monitor interval=3s timeout=60s role=Unpromoted
-clone {id} {id}-server meta promotable=true notify=true self-heal=true
-primitive {id}-address ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true reset-connections=true self-heal=true \\
-  op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
-colocation {id}-address-with-primary inf: {id}-address {id}:Promoted
-order {id}-address-after-promotion Mandatory: {id}:promote {id}-address:start`,
+${CLONE_WITH_ADDRESS}`,
 };
 
 export const RESTORE: Template = {
@@ -115,6 +94,6 @@ export const TAKEOVER: Template = {
       reason: 'One from the data that you have given up does not lead to the new primary.',
     },
   ],
-  parameters: { primary: { type: types.NAME, help: 'node to promote' }, replace: REPLACE },
+  parameters: TAKEOVER_PARAMETERS,
   text: '',
 };
