@@ -3,13 +3,14 @@
  * Only a real start is a test: `postgres -C` misses a wrong library.
  */
 import { type Failure, failWith, isExpectedFailure } from '../core/base/failure.ts';
+import { nameCopyAttributes } from '../core/cib/copy-attributes.ts';
 import { createRestartCall, listRestartRequests } from '../core/cib/restart-request.ts';
-import { listDatabases } from '../core/health/postgresql.ts';
+import { listDatabases } from '../core/health/databases.ts';
 import { nodeName, stripInstanceNumber } from '../core/model/names.ts';
 import { formatAgentWords } from '../core/model/operation-status-text.ts';
 import { findResourceHistory } from '../core/operation-history/node-history.ts';
-import { nameAttributes } from '../core/postgresql/attributes.ts';
 import type { Report } from '../core/replication/decision.ts';
+import type { Product } from '../core/replication/products.ts';
 import { findRecord } from '../core/replication/record.ts';
 import { readCopyState } from '../core/replication/states.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
@@ -27,6 +28,7 @@ export interface RunningDatabase {
   readonly id: string;
   /** The id of the primitive. */
   readonly server: string;
+  readonly product: Product;
   /** The name of its node. */
   readonly primary: string;
 }
@@ -37,7 +39,7 @@ interface Trial extends RunningDatabase {
 }
 
 const readState = (status: ClusterStatus, server: string, node: string): string =>
-  status.nodeByName.get(node)?.attributes.get(nameAttributes(server).state) ?? 'stopped';
+  status.nodeByName.get(node)?.attributes.get(nameCopyAttributes(server).state) ?? 'stopped';
 
 const findInstance = (status: ClusterStatus, id: string, node: string) =>
   listDatabases(status)
@@ -55,12 +57,12 @@ const listFailures = ({ failures }: ClusterStatus, { server, standby }: Trial) =
 
 /** Returns whether the standby has passed. A standby in the record can take over if the primary does not start again. */
 function judgeTrial(status: ClusterStatus, trial: Trial): boolean | Failure {
-  const { id, server, primary, standby, before } = trial;
+  const { id, server, product, primary, standby, before } = trial;
   const known = listFailures(before, trial).map(({ record }) => record.transitionKey);
   const failure = listFailures(status, trial).find(({ record }) => !known.includes(record.transitionKey));
   if (failure !== undefined)
     return failWith(
-      `the ${failure.record.operation} of ${id} on ${standby} has failed: ${formatAgentWords(failure.record) || 'see the log of PostgreSQL'}
+      `the ${failure.record.operation} of ${id} on ${standby} has failed: ${formatAgentWords(failure.record) || `see the log of ${product}`}
 correct that on each node, run "crm resource cleanup ${id}", and repeat the restart when ${standby} is a standby again`,
     );
   if (findInstance(status, id, primary)?.role !== 'Promoted')
@@ -102,7 +104,7 @@ export async function readReport(
   server: string,
   node: string,
 ): Promise<Partial<Report>> {
-  const name = nameAttributes(server).report;
+  const name = nameCopyAttributes(server).report;
   const reply = await client.request({ kind: 'attribute', operation: 'query', name, node: nodeName(node) });
   const [entry] = (reply.ok && reply.output?.children) || [];
   return JSON.parse((entry && attribute(entry, 'value')) || '{}');
@@ -126,7 +128,7 @@ export async function checkReportedSettings(
 /** Returns why there is no trial, or its result. */
 export async function runTrial(
   client: ProcedureClient,
-  { id, server, primary }: RunningDatabase,
+  { id, server, product, primary }: RunningDatabase,
 ): Promise<string | true | Failure> {
   const before = readClusterStatus(await client.readInput());
   // The restart itself refuses an unmanaged database.
@@ -143,5 +145,5 @@ export async function runTrial(
   if (!reply.ok && reply.refusal === 'denied') return 'you may not restart a single copy';
   if (!reply.ok) return failWith(`cannot restart ${id} on ${standby}: ${reply.message}`);
   client.report(`Restarting ${id} on the standby ${standby} first`);
-  return awaitTrial(client, { id, server, primary, standby, before });
+  return awaitTrial(client, { id, server, product, primary, standby, before });
 }

@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { startServer } from '../../test/support/clusters/simulated-server.ts';
 import { listRestartRequests } from '../core/cib/restart-request.ts';
 import { listRunningDatabases } from '../core/health/running-databases.ts';
+import { PRODUCTS } from '../core/replication/products.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { createCib } from '../playground/example.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
@@ -16,8 +17,8 @@ property shop-record: shop-server_REPL_INFO="system=7 generation=4 primary=node1
 `;
 
 /** Restarts a database whose primary has this report. Returns the reply, and the targets that were stopped. */
-async function restartDatabase(context: TestContext, report: object, query = '') {
-  const simulation = new SteeredCluster(1, createCib(DATABASE));
+async function restartDatabase(context: TestContext, report: object, query = '', product = 'PostgreSQL') {
+  const simulation = new SteeredCluster(1, createCib(DATABASE.replace('PostgreSQL', product)));
   simulation.run(60_000);
   const { call, settle } = await startServer(context, simulation);
   const publish = (index: number, name: string, value: string) =>
@@ -43,11 +44,12 @@ async function restartDatabase(context: TestContext, report: object, query = '')
   return { reply, stopped: [...stopped] };
 }
 
-test('the restart of a database begins with its synchronous standby', async context => {
-  const { reply, stopped } = await restartDatabase(context, {});
-  assert.equal(reply.status, 200, JSON.stringify(reply.body));
-  assert.deepEqual(stopped, ['node2', 'all copies']);
-});
+for (const product of PRODUCTS)
+  test(`the restart of a ${product} begins with its synchronous standby`, async context => {
+    const { reply, stopped } = await restartDatabase(context, {}, '', product);
+    assert.equal(reply.status, 200, JSON.stringify(reply.body));
+    assert.deepEqual(stopped, ['node2', 'all copies']);
+  });
 
 test('no copy stops while the primary cannot reload its settings', async context => {
   const { reply, stopped } = await restartDatabase(context, { settingsError: 'line 3 of /postgresql.conf' });

@@ -1,7 +1,7 @@
 /** The metrics that follow from the present state. */
 
+import { listStalledDatabases } from '../core/health/database-problems.ts';
 import { NODE_STATES } from '../core/health/overview.ts';
-import { listStalledDatabases } from '../core/health/postgresql.ts';
 import { selectFailures, selectWarnings } from '../core/health/problems.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
 import { type JobState, RUN_RESULTS } from '../core/model/jobs.ts';

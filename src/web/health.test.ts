@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
+import { PRODUCTS } from '../core/replication/products.ts';
 
 const PROMOTED = '/role/ms-Drbd-R0/promoted';
 
@@ -68,21 +69,22 @@ test('the cluster is not well during a fencing that a person has requested', asy
   assert.equal(await (await app.request('/health/cluster')).text(), `${target} is being fenced\n`);
 });
 
-for (const [state, status] of [
-  ['standby', 200],
-  ['repairing: a copy is due', 503],
-] as const)
-  test(`a copy of PostgreSQL that is "${state}" answers ${status} for reads`, async context => {
-    const cluster = startCluster(
-      'primitive pg ocf:pacemaker:PostgreSQL\nclone shop pg meta promotable=true target-role=Unpromoted',
-    );
-    const { app, simulation, node } = await startServer(context, cluster);
-    const request = { kind: 'attribute', operation: 'update', name: 'pg-state', value: state } as const;
-    node.supervisor.request(request, 'agent', () => undefined);
-    simulation.run(1000);
-    assert.equal((await app.request('/role/shop/unpromoted')).status, status);
-    assert.equal((await app.request('/role/shop/running')).status, 200);
-  });
+for (const product of PRODUCTS)
+  for (const [state, status] of [
+    ['standby', 200],
+    ['repairing: a copy is due', 503],
+  ] as const)
+    test(`a copy of ${product} that is "${state}" answers ${status} for reads`, async context => {
+      const cluster = startCluster(
+        `primitive pg ocf:pacemaker:${product}\nclone shop pg meta promotable=true target-role=Unpromoted`,
+      );
+      const { app, simulation, node } = await startServer(context, cluster);
+      const request = { kind: 'attribute', operation: 'update', name: 'pg-state', value: state } as const;
+      node.supervisor.request(request, 'agent', () => undefined);
+      simulation.run(1000);
+      assert.equal((await app.request('/role/shop/unpromoted')).status, status);
+      assert.equal((await app.request('/role/shop/running')).status, 200);
+    });
 
 test('the page, the health check and the metrics show a stall of the messages while it lasts', async context => {
   const { app, simulation, node } = await startServer(

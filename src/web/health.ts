@@ -1,9 +1,9 @@
 /** Addresses for load balancers, without login. The status is 200 for yes and 503 for no. */
 import type { Context, Hono } from 'hono';
 import { lookUp } from '../core/base/table.ts';
+import { isUnfitForReads } from '../core/health/databases.ts';
 import { isIncompleteOn } from '../core/health/expectations.ts';
 import type { Overview } from '../core/health/overview.ts';
-import { isUnfitForReads } from '../core/health/postgresql.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { isStaleRedis } from '../core/health/redis.ts';
 import type { CellState } from '../core/health/rows.ts';

@@ -1,7 +1,7 @@
 /** Each fault at each step of a restore of PostgreSQL to a point in time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findDatabaseProblems } from '../../src/core/health/postgresql.ts';
+import { findDatabaseProblems } from '../../src/core/health/database-problems.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { replaceLocations } from '../../src/planning/procedures/holds.ts';
 import { inject, load } from '../support/clusters/paper-cluster.ts';

@@ -42,6 +42,7 @@ for (const [text, verdict] of [
     'ocf:heartbeat:IPaddr2',
     'ocf:heartbeat:Route',
     'ocf:pacemaker:PostgreSQL',
+    'ocf:pacemaker:MariaDB',
     'systemd:nginx',
     'systemd:haproxy.service',
     'stonith:fence_x',

@@ -8,7 +8,7 @@ import { memoize } from '../base/memoize.ts';
 import { assumeRepeatedStops, readHealingNotes } from '../cib/healing-notes.ts';
 import { findAcceptance } from '../health/acceptance.ts';
 import { findSite, findSiteAttribute } from '../health/database-sites.ts';
-import { listDatabases } from '../health/postgresql.ts';
+import { listPostgresqlDatabases } from '../health/databases.ts';
 import type { Finding } from '../health/problems.ts';
 import { listReportingClones } from '../health/warming-up.ts';
 import {
@@ -79,7 +79,7 @@ interface LostGroup {
 
 /** The online nodes of each site, by the node attributes that the databases name. */
 function groupBySite(status: ClusterStatus): readonly LostGroup[] {
-  const attributes = listDatabases(status).flatMap(
+  const attributes = listPostgresqlDatabases(status).flatMap(
     ({ primitive }) => findSiteAttribute(status, primitive) ?? [],
   );
   return [...new Set(attributes)].flatMap(attribute => {

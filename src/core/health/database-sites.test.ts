@@ -4,7 +4,7 @@ import { startWithDc } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../base/time.ts';
 import { rehearseLosses } from '../healing/node-losses.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
-import { findDatabaseProblems } from './postgresql.ts';
+import { findDatabaseProblems } from './database-problems.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
 

@@ -112,6 +112,14 @@ test('the health warns while open fails on the node of the gate, or on any node 
   ]);
 });
 
+test('the note on an address names its database', () => {
+  const status = startOnPaper(CLUSTER.replace('PostgreSQL', 'MariaDB'), now);
+  assert.match(
+    describeSilentAddresses(status).join('\n'),
+    /^Note: when the address of MariaDB moves.*\n.* meta address set /,
+  );
+});
+
 test('only an address of PostgreSQL without a value for reset-connections gets the note', () => {
   assert.deepEqual(describeSilentAddresses(start()).slice(1), [
     '  crm resource meta address set reset-connections true',

@@ -3,9 +3,10 @@
 import { type Failure, failWith } from '../base/failure.ts';
 import type { GatePlace } from '../model/gate-agent.ts';
 import { isServiceAddress } from '../model/known-agents.ts';
+import type { Product } from '../replication/products.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { isCopy } from './postgresql.ts';
+import { type Database, listDatabases } from './databases.ts';
 import { listServices } from './settings.ts';
 import { indexResources, listPrimitiveIds, listTies, toPrimary, traceDependents } from './ties.ts';
 
@@ -45,14 +46,23 @@ export function findGatePlace(status: ClusterStatus, id: string): GatePlace | Fa
 }
 
 /** The lines of a note for `crm cluster health`. An address whose administrator has chosen a value gets none. */
-export function describeSilentAddresses(status: ClusterStatus): readonly string[] {
-  const commands = listServices(status)
-    .flatMap(([id, service]) => (isCopy(service) ? listBesidePrimary(status, id) : []))
+export const describeSilentAddresses = (status: ClusterStatus): readonly string[] =>
+  [...Map.groupBy(listDatabases(status), ({ product }) => product)].flatMap(([product, databases]) =>
+    describeAddressesOf(status, product, databases),
+  );
+
+function describeAddressesOf(
+  status: ClusterStatus,
+  product: Product,
+  databases: readonly Database[],
+): readonly string[] {
+  const commands = databases
+    .flatMap(({ server }) => listBesidePrimary(status, server))
     .filter(service => isAddress(service) && !service.meta.has('reset-connections'))
     .map(({ id }) => `  crm resource meta ${id} set reset-connections true`);
   if (commands.length === 0) return [];
   return [
-    'Note: when the address of PostgreSQL moves, a client that awaits an answer can wait for hours. To reset its connection, without a restart:',
+    `Note: when the address of ${product} moves, a client that awaits an answer can wait for hours. To reset its connection, without a restart:`,
     ...commands,
   ];
 }

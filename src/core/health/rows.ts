@@ -11,6 +11,7 @@ import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '..
 import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { readServiceAddress } from './addresses.ts';
+import { describeCopies } from './databases.ts';
 import {
   isIdleDevice,
   isInSpareReplica,
@@ -19,7 +20,6 @@ import {
   lacksPrimary,
   listMissingMembers,
 } from './expectations.ts';
-import { describeCopies } from './postgresql.ts';
 import type { ServiceState } from './service-states.ts';
 import { findAwaitedTicket } from './tickets.ts';
 

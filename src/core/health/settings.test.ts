@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DB, start } from '../../../test/support/clusters/health-fixture.ts';
+import { PRODUCTS } from '../replication/products.ts';
 import { listMissingMonitors, listUnsafeSettings } from './settings.ts';
 
 const ADDRESSES = 'primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.1 unique_clone_address=';
-const POSTGRESQL = 'primitive pg ocf:pacemaker:PostgreSQL\nclone pgs pg meta';
+const CLONE = 'clone pgs pg meta';
 
 for (const [text, objects] of [
   [`${DB} op demote on-fail=ignore`, ['db']],
@@ -16,13 +17,18 @@ for (const [text, objects] of [
   [`${DB} meta requires=quorum\nproperty fencing-enabled=false`, ['fencing-enabled']],
   ['primitive far ocf:pacemaker:remote meta requires=quorum', []],
   [`${DB} op stop on-fail=ignore`, ['db']],
-  [`${POSTGRESQL} promotable=true notify=true`, []],
-  [`${POSTGRESQL} promotable=true notify=true promoted-max=2`, ['pg']],
-  [`${POSTGRESQL} promotable=true notify=true master-max=2`, ['pg']],
-  [`${POSTGRESQL} promotable=true notify=true globally-unique=true`, ['pg']],
-  [`${POSTGRESQL} promotable=true`, ['pg']],
-  [`${POSTGRESQL} notify=true`, ['pg']],
-  ['primitive pg ocf:pacemaker:PostgreSQL', ['pg']],
+  ...PRODUCTS.map(product => `primitive pg ocf:pacemaker:${product}`).flatMap(
+    server =>
+      [
+        [`${server}\n${CLONE} promotable=true notify=true`, []],
+        [`${server}\n${CLONE} promotable=true notify=true promoted-max=2`, ['pg']],
+        [`${server}\n${CLONE} promotable=true notify=true master-max=2`, ['pg']],
+        [`${server}\n${CLONE} promotable=true notify=true globally-unique=true`, ['pg']],
+        [`${server}\n${CLONE} promotable=true`, ['pg']],
+        [`${server}\n${CLONE} notify=true`, ['pg']],
+        [server, ['pg']],
+      ] as const,
+  ),
   [`${DB}\nclone dbs db meta promotable=true promoted-max=2`, []],
   [`${ADDRESSES}true\nclone ips ip`, ['ip']],
   [`${ADDRESSES}true\nclone ips ip meta globally-unique=true`, []],

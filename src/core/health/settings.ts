@@ -19,7 +19,7 @@ import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.
 import { isAddress } from './addresses.ts';
 import { needsNoMonitor } from './agent-designs.ts';
 import { listUnsafeTimes } from './checked-times.ts';
-import { hasCopyState } from './postgresql.ts';
+import { hasCopyState } from './databases.ts';
 import { indexResources, listPrimitiveIds } from './ties.ts';
 
 export interface Flaw {

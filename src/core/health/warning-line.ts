@@ -1,8 +1,8 @@
 /** The texts for the line of `crm_mon -s`. */
 
 import type { LineProblems } from '../report/status/simple-status.ts';
+import { WAITING_COMMITS } from './database-problems.ts';
 import type { Overview } from './overview.ts';
-import { WAITING_COMMITS } from './postgresql.ts';
 import { type Problem, selectWarnings } from './problems.ts';
 import { formatDownServices, listDownServices } from './summary.ts';
 

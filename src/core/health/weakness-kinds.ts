@@ -1,6 +1,7 @@
 import { MIN_STALL_SECONDS } from '../model/stalled-messages.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findClosedGates } from './closed-gates.ts';
+import { findDatabaseProblems, listDamagedArchives } from './database-problems.ts';
 import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
 import { findFailedAlerts } from './failed-alerts.ts';
 import { findFailedUnfencings } from './fencing-attempts.ts';
@@ -8,7 +9,6 @@ import { findInternalErrors } from './internal-errors.ts';
 import { findBadRuns } from './jobs.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
 import { findExpiringCertificates } from './node-problems.ts';
-import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
 import { findRedisProblems } from './redis.ts';
 import { findLostCarriers, findLostGateways, findLostRedundancy, findMissingCopies } from './redundancy.ts';
 import { findRollFailures } from './roll-failures.ts';
@@ -111,14 +111,14 @@ export const WEAKNESS_KINDS = {
     isLiveOnly: true,
     severities: ['attention', 'failed', 'note'],
     meaning:
-      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, has untried ones, cannot write or archive its WAL, or lacks a synchronous standby at another site. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+      'A copy of PostgreSQL lags, waits, is being repaired, has no free connection, refuses its settings, has untried ones, cannot write or archive its WAL, or lacks a synchronous standby at another site. A copy of MariaDB lags, waits or is being repaired, or its database has events or tables outside of InnoDB. A copy of Redis waits, has foreign keys, refuses writes or the login, or has the agent of the distribution. Waiting commits and conflicting copies of PostgreSQL and MariaDB are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
     page: 'operating/replicated-database.md#read-its-state',
     warns: 'yes',
     alerts: {
       afterSeconds: 30,
       // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
       byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': HOLE_RULE, 'archive-loss': HOLE_RULE },
-      only: 'waiting commits, a conflict, an agent that cannot do its work, commits at only one site, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
+      only: 'waiting commits, a conflict, an agent that cannot do its work, commits at only one site, tables or events of MariaDB that a failover can damage or stop, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
       listUnknown: listUnmonitoredSubjects,
     },
   },

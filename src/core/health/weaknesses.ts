@@ -12,8 +12,8 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { findAcceptance } from './acceptance.ts';
 import { isNoCandidate, isScoredAfterLoss } from './agent-designs.ts';
+import { isHindered } from './databases.ts';
 import { isServing, isStoppedOnPurpose } from './expectations.ts';
-import { isHindered } from './postgresql.ts';
 import type { Finding } from './problems.ts';
 import { countVotesWithout } from './quorum.ts';
 import { type Flaw, listMissingMonitors, listUnsafeSettings } from './settings.ts';

@@ -44,7 +44,7 @@ const OCF_TYPES: Readonly<Record<string, Partial<Record<AgentKind, string>>>> = 
       'Filesystem LVM LVM-activate ZFS Raid1 mdraid ManageRAID ServeRAID ICP LinuxSCSI crypt vdo-vol iscsi gcp-pd-move smb-share ' +
       'sfex sg_persist mpathpersist scsi2reservation',
   },
-  pacemaker: { harmless: 'ping carrier gate remote PostgreSQL Redis' },
+  pacemaker: { harmless: 'ping carrier gate remote MariaDB PostgreSQL Redis' },
   linbit: { storage: 'drbd' },
   ceph: { storage: 'rbd' },
 };

@@ -3,8 +3,8 @@
 import { memoize } from '../base/memoize.ts';
 import { pathOfSection, sectionOf } from '../cib/sections.ts';
 import { isScoredAfterLoss } from '../health/agent-designs.ts';
+import { listDatabases, listWithdrawnScores } from '../health/databases.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
-import { listDatabases, listWithdrawnScores } from '../health/postgresql.ts';
 import { listServices, readConnectionValues } from '../health/settings.ts';
 import { listPrimitiveIds } from '../health/ties.ts';
 import { listWarmingInstances } from '../health/warming-up.ts';
@@ -119,7 +119,7 @@ export function assumeFirstScores(status: ClusterStatus): {
 export const formatUnscored = (id: string): string =>
   `if the agents of ${id} choose a primary; it has no promotion scores yet`;
 
-/** The status without the records of the agent for PostgreSQL, which would adapt them to a planned change. */
+/** The status without the records of the agents for PostgreSQL and MariaDB, which would adapt them to a planned change. */
 export function withoutDatabaseRecords(status: ClusterStatus): ClusterStatus {
   const path = pathOfSection(status.cib, 'crm_config');
   if (path === undefined || listDatabases(status).length === 0) return status;

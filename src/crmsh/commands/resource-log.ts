@@ -1,7 +1,7 @@
 /** `resource log`. */
 
 import { instant } from '../../core/base/time.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listPostgresqlDatabases } from '../../core/health/databases.ts';
 import { decodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import { describeEmptyLog, describeLog } from '../../core/report/log-text.ts';
@@ -27,7 +27,7 @@ export async function showResourceLog(session: Session, id: string, givenNode?: 
     );
 
   // The agent of PostgreSQL prints only the reason of a failure.
-  const database = listDatabases(status).find(({ server }) => server === resource);
+  const database = listPostgresqlDatabases(status).find(({ server }) => server === resource);
   if (database === undefined || log.lines.length > 0) {
     session.writeLine(`${describeLog({ resource, node, unit: log.unit, isCut: log.isCut })}:`);
     for (const { time, text } of log.lines)

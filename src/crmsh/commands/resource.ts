@@ -298,7 +298,7 @@ export const RESOURCE_LEVEL: Level = {
       summary: 'stop resources and start them again',
       effect: 'restarted',
       help: `With a node, restarts only the copy of a clone on that node. An address or a primary that is there moves to another copy.
-For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
+For ocf:pacemaker:PostgreSQL and MariaDB, first restarts the synchronous standby alone, and leaves the primary running
 if that fails. --force restarts all copies at once. The restart refuses while an unlogged table has rows,
 unless --may-empty gives them up. On the node of its primary, the restart moves the primary.`,
       hasPlan: false,

@@ -2,7 +2,7 @@
 import type { RunningDatabase } from '../../client/standby-trial.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import { listRunningDatabases } from '../../core/health/running-databases.ts';
-import { AGENT } from '../../core/postgresql/attributes.ts';
+import { PRODUCTS } from '../../core/replication/products.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { GLANCE } from '../../observation/observe.ts';
@@ -46,7 +46,8 @@ export const auditCopies = (
   });
 
 export interface AuditedPrimary extends RunningDatabase {
-  readonly facts: (ClusterHost & HostFacts) | Failure;
+  /** Only PostgreSQL has an audit. */
+  readonly facts?: (ClusterHost & HostFacts) | Failure;
 }
 
 /** Audits the primaries of the databases among these resources, before a command stops them. */
@@ -57,17 +58,22 @@ export async function auditPrimaries(
 ): Promise<readonly AuditedPrimary[]> {
   if (session.usesCibFile) return [];
   // The command itself reports a missing cluster. The whole CIB can be large.
-  const xpath = `/cib/configuration/resources/clone/primitive[@type='${AGENT.type}']`;
+  const isDatabase = PRODUCTS.map(product => `@type='${product}'`).join(' or ');
+  const xpath = `/cib/configuration/resources/clone/primitive[${isDatabase}]`;
   if (!(await session.request({ kind: 'cib', operation: 'query', xpath })).ok) return [];
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined) return [];
   const primaries: AuditedPrimary[] = [];
   const status = readClusterStatus({ cib: reply.output, ...hostTime() });
-  for (const { id, server, primary, instance } of listRunningDatabases(status, ids)) {
-    const hosts = await selectHosts(session, [primary]);
+  for (const { instance, ...database } of listRunningDatabases(status, ids)) {
+    if (database.product !== 'PostgreSQL') {
+      primaries.push(database);
+      continue;
+    }
+
+    const hosts = await selectHosts(session, [database.primary]);
     const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance, limits);
-    for (const facts of isExpectedFailure(copies) ? [copies] : copies)
-      primaries.push({ id, server, primary, facts });
+    for (const facts of isExpectedFailure(copies) ? [copies] : copies) primaries.push({ ...database, facts });
   }
   return primaries;
 }

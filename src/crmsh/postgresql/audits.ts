@@ -2,7 +2,8 @@
 import { isIP } from 'node:net';
 import type { Starter } from '../../agents/starter.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
-import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
+import { listPostgresqlDatabases } from '../../core/health/databases.ts';
+import { adviseOnFork } from '../../core/health/postgresql.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { HostFacts } from '../../postgresql/setup-messages.ts';
@@ -104,7 +105,7 @@ export async function auditDatabases(
   hosts: readonly ClusterHost[],
 ): Promise<readonly Remark[]> {
   const remarks: Remark[] = [];
-  for (const { id, primitive, instances } of listDatabases(status)) {
+  for (const { id, primitive, instances } of listPostgresqlDatabases(status)) {
     const active = instances.flatMap(({ activeOn }) => activeOn.map(({ name }) => name));
     const results = await Promise.all(
       hosts.map(async host => {

@@ -7,7 +7,7 @@ import { checkReportedSettings, runTrial } from '../../client/standby-trial.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { listRestartRequests } from '../../core/cib/restart-request.ts';
 import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listPostgresqlDatabases } from '../../core/health/databases.ts';
 import { listRunningDatabases } from '../../core/health/running-databases.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
 import { formatAgentWords } from '../../core/model/operation-status-text.ts';
@@ -232,7 +232,9 @@ export async function tryDeclaredSettings(
   text: string,
 ): Promise<boolean> {
   const words = text.split(/\s+/);
-  const declared = listDatabases(readClusterStatus(before)).filter(({ server }) => words.includes(server));
+  const declared = listPostgresqlDatabases(readClusterStatus(before)).filter(({ server }) =>
+    words.includes(server),
+  );
   if (declared.length === 0 || session.usesCibFile || session.options.plan) return true;
 
   return withClient(session, async quiet => {

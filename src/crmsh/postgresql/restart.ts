@@ -31,7 +31,7 @@ export async function tryStandbyFirst(
     warn('the restart is forced');
     return true;
   }
-  const errors = isExpectedFailure(facts) ? undefined : findSettingErrors(facts);
+  const errors = facts === undefined || isExpectedFailure(facts) ? undefined : findSettingErrors(facts);
   if (errors !== undefined) return session.error(describeSettingErrors(database, errors));
   return withClient(session, async client => {
     const refusal = isExpectedFailure(facts) ? await checkReportedSettings(client, database) : undefined;

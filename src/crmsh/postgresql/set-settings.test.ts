@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { inject } from '../../../test/support/clusters/paper-cluster.ts';
 import { DatabaseHosts, NOW } from '../../../test/support/hosts/database-hosts.ts';
 import { listRestartRequests } from '../../core/cib/restart-request.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listDatabases } from '../../core/health/databases.ts';
 import { readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
 import { collectEffects, settle } from '../../core/rehearsal/settle.ts';
 import type { SettingsReport } from '../../core/replication/settings-report.ts';

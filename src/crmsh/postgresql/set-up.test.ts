@@ -7,7 +7,7 @@ import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listDatabases } from '../../core/health/databases.ts';
 import { readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
 import type { HostFacts, SetupJob } from '../../postgresql/setup-messages.ts';
 import type { Database } from './database.ts';

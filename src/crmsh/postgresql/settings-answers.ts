@@ -1,7 +1,7 @@
 /** The answers of the agents to the settings of PostgreSQL in the CIB. */
 import type { ProcedureClient } from '../../client/procedure.ts';
 import { readReport } from '../../client/standby-trial.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listPostgresqlDatabases } from '../../core/health/databases.ts';
 import { findRefusal, readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
 import type { SettingsReport } from '../../core/replication/settings-report.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -33,7 +33,7 @@ export interface Answer {
 }
 
 export const findDatabase = (status: ClusterStatus, name: string) =>
-  listDatabases(status).find(({ id, server }) => name === id || name === server);
+  listPostgresqlDatabases(status).find(({ id, server }) => name === id || name === server);
 
 function describeEffect(report: SettingsReport, { values }: Change): string {
   const refusal = findRefusal(report);

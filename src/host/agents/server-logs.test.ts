@@ -35,6 +35,19 @@ test('the log of MariaDB has its own times, and no password', async context => {
   assert.doesNotMatch(JSON.stringify(entries), /hunter2|swordfish/);
 });
 
+test('the decisions of the agent for MariaDB have their own times', async context => {
+  const log = join(createTestFolder(context), 'error.log');
+  writeFileSync(
+    log,
+    '2026-03-01  9:05:00 0 [Note] ready\n2026-03-02T10:00:00.250Z pacemaker: state: standby\n',
+  );
+
+  assert.deepEqual((await readLog(log, 'MariaDB')).at(-1), {
+    time: Date.UTC(2026, 2, 2, 10, 0, 0, 250),
+    text: '  pacemaker: state: standby',
+  });
+});
+
 test('only the end of a long log is read', async context => {
   const log = join(createTestFolder(context), 'error.log');
   writeFileSync(log, Array.from({ length: 20_000 }, (_, i) => `line ${i}\n`).join(''));

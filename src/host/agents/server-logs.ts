@@ -17,7 +17,8 @@ const PATIENCE_MS = 2000;
 
 /** Galera logs a statement that has failed on a peer, and the command line of a copy. */
 const BEFORE_PASSWORD = /(\bIDENTIFIED\b|\bPASSWORD\s*[(=]|\bSET PASSWORD\b|sst[-_]auth).*/i;
-const LINE_TIME = /^(\d{4}-\d\d-\d\d) +(\d?\d)(:\d\d:\d\d) /;
+/** The server writes the local time. The agent ocf:pacemaker:MariaDB writes its decisions between those lines, in UTC. */
+const LINE_TIME = /^(\d{4}-\d\d-\d\d)(?: +|T)(\d?\d)(:\d\d:\d\d(?:\.\d+Z)?) /;
 
 interface Call {
   readonly resource: string;
@@ -39,7 +40,7 @@ export class ServerLogs {
 
   record({ resource, agent, parameters: { log }, secrets }: Call): void {
     const primitive = stripInstanceNumber(resource);
-    if (agent.standard === 'ocf' && /^(?:galera|mariadb|mysql)$/.test(agent.type))
+    if (agent.standard === 'ocf' && /^(?:galera|mariadb|MariaDB|mysql)$/.test(agent.type))
       this.#sources.set(primitive, { paths: log ? [log] : DEFAULT_PATHS, secrets });
     else this.#sources.delete(primitive);
   }

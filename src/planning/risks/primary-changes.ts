@@ -1,6 +1,7 @@
 /** What the planned actions do to the primary of a replicated PostgreSQL. The finders of its logical slots and unlogged tables read this. */
 
-import { listDatabases, ONE_SITE } from '../../core/health/postgresql.ts';
+import { type Database, listPostgresqlDatabases } from '../../core/health/databases.ts';
+import { ONE_SITE } from '../../core/health/postgresql.ts';
 import { findProblems, type Problem } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
@@ -36,8 +37,6 @@ export interface PrimaryChange {
   readonly hasProblem: boolean;
 }
 
-type Database = ReturnType<typeof listDatabases>[number];
-
 interface Outcome {
   /** The actions of the change itself, without those of the unchanged cluster. */
   readonly actions: readonly PlannedAction[];
@@ -54,10 +53,10 @@ export function listPrimaryChanges(input: ScheduleInput, outcome: Outcome): read
     settled.nodes.some(({ name }) => readHeldSlots(settled, server, name).length > 0);
 
   // Most changes concern no database, and need not read the status again.
-  if (actions.length === 0 && !listDatabases(settled).some(isConcerned)) return [];
+  if (actions.length === 0 && !listPostgresqlDatabases(settled).some(isConcerned)) return [];
 
   const status = readPresentStatus(input);
-  return listDatabases(status)
+  return listPostgresqlDatabases(status)
     .filter(isConcerned)
     .flatMap(database => {
       const { id, server } = database;
@@ -87,7 +86,7 @@ const findPrimary = (status: ClusterStatus, { id }: Database): string | undefine
 
 /** From the changed configuration, so that one change can store the attribute and move the primary. */
 function readMayLose(changed: ClusterStatus, id: string): readonly string[] {
-  const database = listDatabases(changed).find(other => other.id === id);
+  const database = listPostgresqlDatabases(changed).find(other => other.id === id);
   return database?.primitive.meta.get('may-lose')?.match(/\w+/g) ?? [];
 }
 

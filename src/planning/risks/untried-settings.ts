@@ -1,14 +1,15 @@
 /** `crm service set` and `crm apply` try a setting of PostgreSQL on a standby. Each other change leaves it untried. */
 
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listPostgresqlDatabases } from '../../core/health/databases.ts';
 import { listDifferentNames, readClusterSettings } from '../../core/postgresql/cluster-settings.ts';
 import type { Comparison } from './comparison.ts';
 import { createFinding, type Finding } from './finding.ts';
 
 /** A new database starts with its settings. Only a server knows the context of a setting. */
 export const listUntriedSettings = ({ before, after }: Comparison): readonly Finding[] =>
-  listDatabases(after).flatMap(({ id, server, primitive }) => {
-    const former = listDatabases(before).find(database => database.server === server)?.primitive ?? primitive;
+  listPostgresqlDatabases(after).flatMap(({ id, server, primitive }) => {
+    const former =
+      listPostgresqlDatabases(before).find(database => database.server === server)?.primitive ?? primitive;
     const names = listDifferentNames(readClusterSettings(former.xml), readClusterSettings(primitive.xml));
     if (names.length === 0) return [];
 

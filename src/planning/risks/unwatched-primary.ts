@@ -1,10 +1,10 @@
 /**
- * The record of a PostgreSQL names a standby with all commits. But in maintenance no monitor keeps that true, and a person can have
+ * The record of a database names a standby with all commits. But in maintenance no monitor keeps that true, and a person can have
  * ended the wait for it. Only the primary's disk would show that.
  */
 
 import { sectionOf } from '../../core/cib/sections.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
+import { listDatabases } from '../../core/health/databases.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { readRecord } from '../../core/replication/record.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';

@@ -1,6 +1,6 @@
 /** The deletion of a clone keeps its member, as in crmsh. But the agent of a replicated database refuses to start outside a clone. */
 
-import { hasCopyState } from '../../core/health/postgresql.ts';
+import { hasCopyState } from '../../core/health/databases.ts';
 import { listServices } from '../../core/health/settings.ts';
 import { indexResources } from '../../core/health/ties.ts';
 import { getTopResource } from '../../core/report/status/resource-properties.ts';

@@ -1,12 +1,11 @@
 /** One summary for each service: the lines of `crm service list`, and the answer of the API. */
 
-import { parseState } from '../../core/cib/copy-attributes.ts';
+import { nameCopyAttributes, parseState } from '../../core/cib/copy-attributes.ts';
 import { listServiceParts, type ServiceParts } from '../../core/cib/service-parts.ts';
 import { listLeaves } from '../../core/health/copies.ts';
-import { hasCopyState } from '../../core/health/postgresql.ts';
+import { hasCopyState } from '../../core/health/databases.ts';
 import type { ServiceState } from '../../core/health/service-states.ts';
 import type { TimeZone } from '../../core/model/calendar.ts';
-import { nameAttributes } from '../../core/postgresql/attributes.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import type { Places } from '../base/places.ts';
@@ -27,7 +26,7 @@ export interface ServiceSummary {
   /** Otherwise the cluster does not recover it, and its state can be outdated. */
   readonly isManaged: boolean;
   readonly addresses: readonly string[];
-  /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL or Redis. */
+  /** The nodes that could take it over. `role` is `spare`, `replica`, or the state of a copy of PostgreSQL, MariaDB or Redis. */
   readonly spares: readonly { readonly node: string; readonly role: string }[];
   readonly jobs: readonly JobSummary[];
   /** The ids of its top-level resources, and of the constraints among them. */
@@ -100,7 +99,7 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
 function nameReplica(status: ClusterStatus, id: string, node: string): string {
   const server = status.resourceById.get(id)?.children.find(hasCopyState);
   const attributes = status.nodes.find(({ name }) => name === node)?.attributes;
-  const state = server && attributes?.get(nameAttributes(getDisplayId(server)).state);
+  const state = server && attributes?.get(nameCopyAttributes(getDisplayId(server)).state);
   return state ? parseState(state).condition : 'replica';
 }
 

@@ -2,7 +2,7 @@
 
 import { listCutOffAddresses } from '../../core/health/carriers.ts';
 import { isBlockedByStop, isWorkingCopy, listCopies, listLeaves } from '../../core/health/copies.ts';
-import { listStalledDatabases } from '../../core/health/postgresql.ts';
+import { listStalledDatabases } from '../../core/health/database-problems.ts';
 import { isBeforeJoin, judgeServices } from '../../core/health/service-states.ts';
 import { getActiveNodes, getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';

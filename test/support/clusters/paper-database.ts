@@ -1,12 +1,14 @@
-/** The replicated PostgreSQL `shop` on paper. n1 is its primary, and n2 its synchronous standby. */
+/** The replicated database `shop` on paper. n1 is its primary, and n2 its synchronous standby. */
 import { instant } from '../../../src/core/base/time.ts';
 import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import { formatHeldSlots, type HeldSlot } from '../../../src/core/postgresql/logical-slots.ts';
 import { settle } from '../../../src/core/rehearsal/settle.ts';
+import type { Product } from '../../../src/core/replication/products.ts';
 import type { ScheduleInput } from '../../../src/core/scheduler/schedule.ts';
 import { startWithDc } from './paper-cluster.ts';
 
 export interface DatabaseState {
+  readonly product?: Product;
   readonly slots?: readonly HeldSlot[];
   /** Further meta attributes of the clone. */
   readonly meta?: string;
@@ -17,13 +19,14 @@ export interface DatabaseState {
 const now = instant(Date.UTC(2026, 0, 1));
 
 export function createDatabase({
+  product = 'PostgreSQL',
   slots = [],
   meta = '',
   attributes = {},
 }: DatabaseState = {}): ScheduleInput {
   const text = `node 1: n1\nnode 2: n2\nnode 3: n3
 primitive power stonith:fence_xvm
-primitive db ocf:pacemaker:PostgreSQL op monitor role=Promoted interval=2s op monitor role=Unpromoted interval=3s
+primitive db ocf:pacemaker:${product} op monitor role=Promoted interval=2s op monitor role=Unpromoted interval=3s
 clone shop db meta promotable=true ${meta}
 property db-record: db_REPL_INFO="system=7 generation=4 primary=n1 standby=n2"
 `;

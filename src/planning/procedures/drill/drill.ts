@@ -2,16 +2,18 @@
 
 import { formatElapsed, formatSpan } from '../../../core/base/duration-text.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
+import { nameCopyAttributes } from '../../../core/cib/copy-attributes.ts';
 import type { DrillKind } from '../../../core/events/drills.ts';
 import type { ClusterEvent, EventOfKind } from '../../../core/events/event.ts';
-import { isCopy, listWithdrawnScores } from '../../../core/health/postgresql.ts';
+import { isCopy, listWithdrawnScores } from '../../../core/health/databases.ts';
 import { findMonitorInterval } from '../../../core/health/recommendations.ts';
 import { listUnfenceableNodes } from '../../../core/health/unfenceable-nodes.ts';
 import { CibDraft } from '../../../core/injection/cib-draft.ts';
 import { readExecutorOptions } from '../../../core/model/executor-options.ts';
-import { nameAttributes } from '../../../core/postgresql/attributes.ts';
 import { applyAssumptions } from '../../../core/rehearsal/node-loss.ts';
 import { type Durations, getEnd, isChanging } from '../../../core/rehearsal/timeline.ts';
+import { findProduct } from '../../../core/replication/products.ts';
+import { findRecord } from '../../../core/replication/record.ts';
 import { SCORES } from '../../../core/replication/states.ts';
 import { getDisplayId } from '../../../core/report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
@@ -153,15 +155,24 @@ function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRe
   const [id, interval = 0] = [getDisplayId(resource), findMonitorInterval(resource)];
   const failed = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
   const isDatabasePrimary = isCopy(resource) && resource.role === 'Promoted';
-  const cib = isDatabasePrimary ? assumeCrashedPrimary(failed, id, host.name) : failed;
+  const cib = isDatabasePrimary ? assumeCrashedPrimary(failed, resource, host.name) : failed;
   const mayHaveHint = readExecutorOptions(resource.meta).monitorsEarly === true;
   return { node: host.name, subject: id, cib, noticing: interval, mayHaveHint };
 }
 
-/** The agent for PostgreSQL lowers the score of a crashed primary, so that its synchronous standby takes over. */
-function assumeCrashedPrimary(cib: XmlElement, server: string, node: string): XmlElement {
+/** The agent lowers the score of a crashed primary, so that its synchronous standby takes over. */
+function assumeCrashedPrimary(cib: XmlElement, primary: ResourceStatus, node: string): XmlElement {
+  const server = getDisplayId(primary);
+
+  // MariaDB has no score until its next start, which waits for the promotion of that standby.
+  const awaitsStandby =
+    findProduct(primary.agent) === 'MariaDB' && findRecord({ cib }, server)?.standby !== undefined;
   const draft = new CibDraft(cib);
-  draft.setTransientAttribute(node, nameAttributes(server).score, SCORES.crashedPrimary);
+  draft.setTransientAttribute(
+    node,
+    nameCopyAttributes(server).score,
+    awaitsStandby ? SCORES.never : SCORES.crashedPrimary,
+  );
   return draft.toCib();
 }
 
