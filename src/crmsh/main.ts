@@ -8,7 +8,7 @@ import { exitNumberOfFailedWrite } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
-import { runCommand } from '../system/ssh/run-command.ts';
+import { runCommand, withOpenShells } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
 import { isProcedureRunning } from './cib/interruption.ts';
 import { showPresentStep } from './session/present-step.ts';
@@ -44,6 +44,7 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
     environment,
     connect,
     runCommand,
+    withOpenShells,
     writeOutput: text => void process.stdout.write(text),
     writeError: text => void process.stderr.write(text),
     readStandardInput: () => readInputStream(process.stdin),

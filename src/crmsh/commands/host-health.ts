@@ -54,12 +54,27 @@ const listKnownNodes = (status: ClusterStatus | undefined): readonly CorosyncNod
     kind === 'cluster' ? { id: Number(id), name, addresses: new Map() } : [],
   );
 
+interface HostHealth {
+  readonly areHostsHealthy: boolean;
+  readonly pauses: readonly Pause[];
+}
+
 /** Checks all hosts in corosync.conf. Without a status, their services are unknown. */
-export async function checkHosts(
+export function checkHosts(
   session: Session,
   corosync: Section,
   status: ClusterStatus | undefined,
-): Promise<{ readonly areHostsHealthy: boolean; readonly pauses: readonly Pause[] }> {
+): Promise<HostHealth> {
+  // A host gets a dozen scripts, and most need the answer to an earlier one: an agent's path leads to its interpreter.
+  const examine = () => examineHosts(session, corosync, status);
+  return session.io.withOpenShells?.(examine) ?? examine();
+}
+
+async function examineHosts(
+  session: Session,
+  corosync: Section,
+  status: ClusterStatus | undefined,
+): Promise<HostHealth> {
   const listed = readNodes(corosync);
   const nodes = listed.length > 0 ? listed : listKnownNodes(status);
   const hosts = await findClusterHosts(session, nodes);

@@ -15,6 +15,8 @@ export interface ShellIo {
   readonly writeError: (text: string) => void;
   /** Executes commands on this host and on others. */
   readonly runCommand: CommandRunner;
+  /** Lets the commands of some work share their shells on the hosts. Without it, each has its own. */
+  readonly withOpenShells?: <Result>(work: () => Promise<Result>) => Promise<Result>;
   readonly connect: (environment: Readonly<Record<string, string | undefined>>) => Promise<Connection>;
   /** Prints a question and returns the answer. Absent without a terminal. */
   readonly promptUser?: (question: string) => Promise<string>;

@@ -1,25 +1,16 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { withFakeSsh } from '../../../test/support/hosts/fake-ssh.ts';
 import { withTemporaryFolder } from '../temporary-folder.ts';
 import { isUnknownResult } from './host-command.ts';
 import { writeHostFile } from './host-files.ts';
 import { findUser, listLogins } from './logins.ts';
 import { runCommand } from './run-command.ts';
 
-/** Runs the command with a program in the place of ssh. Its script `login` has the command for the login shell in `$line`. */
 const runWithLogin = (login: string, command) =>
-  withTemporaryFolder(async folder => {
-    writeFileSync(`${folder}/ssh`, `#!/bin/sh\nfor line; do :; done\n${login}\n`, { mode: 0o755 });
-    const { PATH } = process.env;
-    process.env.PATH = `${folder}:${PATH}`;
-    try {
-      return await runCommand({ host: 'localhost', ...command });
-    } finally {
-      process.env.PATH = PATH;
-    }
-  });
+  withFakeSsh(login, () => runCommand({ host: 'localhost', ...command }));
 
 for (const shell of ['/bin/sh', '/bin/bash', '/bin/zsh']) {
   const skip = !existsSync(shell) && `${shell} is not installed`;

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { type HostCommand, type HostResult, quoteForShell, UNKNOWN_STATUS } from './host-command.ts';
 import { type Login, listLogins, USERS_FILE } from './logins.ts';
+import { OpenShell } from './open-shell.ts';
 import { type AccountIds, runProgram } from './run-program.ts';
 
 const SSH_OPTIONS = [
@@ -15,6 +16,9 @@ const SSH_OPTIONS = [
   // With the process id: a connection of another command could close at any time.
   `-oControlPath=~/.ssh/crm-%C-${process.pid}`,
 ];
+
+/** A prompt would block a command that runs on several hosts. */
+const BATCH_MODE = ['-oBatchMode=yes'];
 
 /** A new connection takes up to two seconds, so all commands share one. That of a killed process closes after ten minutes. */
 const SHARE_CONNECTION = ['-oControlMaster=auto', '-oControlPersist=600'];
@@ -45,6 +49,9 @@ interface Connection {
 const connections = new Map<string, Promise<Connection | HostResult>>();
 const sharedConnections = new Map<string, Connection>();
 
+/** The shells of each connection, during `withOpenShells`. */
+let openShells: Map<Connection, OpenShell[]> | undefined;
+
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** Never rejects. On another host, `$CRM_LOGIN` is the account of the login, and `$SUDO_USER` is as on this host. */
@@ -56,9 +63,43 @@ export async function runCommand(command: HostCommand): Promise<HostResult> {
   const pending = connections.get(host) ?? connect(host, command.loginSeconds ?? LOGIN_TIMEOUT_SECONDS);
   connections.set(host, pending);
   const connection = await pending;
-  if ('destination' in connection) return runOverSsh(connection, command);
+  if ('destination' in connection)
+    return runInOpenShell(connection, command) ?? runOverSsh(connection, command);
   connections.delete(host);
   return connection;
+}
+
+/**
+ * For work that sends many short scripts for `sh`, and restarts no host. They share the ssh commands: a host gets a further one only while
+ * its others are busy, so a script that hangs delays no other.
+ */
+export async function withOpenShells<Result>(work: () => Promise<Result>): Promise<Result> {
+  if (openShells !== undefined) return work();
+
+  const shells = new Map<Connection, OpenShell[]>();
+  openShells = shells;
+  try {
+    return await work();
+  } finally {
+    openShells = undefined;
+    for (const shell of [...shells.values()].flat()) shell.close();
+  }
+}
+
+/** Nothing if the command needs an ssh command of its own. */
+function runInOpenShell(connection: Connection, command: HostCommand): Promise<HostResult> | undefined {
+  const { script, input = '', timeoutSeconds, usesTerminal } = command;
+  // A word of a shell cannot have each byte.
+  const isText = typeof input === 'string' && !input.includes('\0');
+  if (openShells === undefined || !isText || usesTerminal) return undefined;
+
+  const shells = openShells.getOrInsert(connection, []);
+  let shell = shells.find(({ isIdle }) => isIdle);
+  if (shell === undefined) {
+    shell = new OpenShell(listSshWords(connection, BATCH_MODE), formatOpening('exec sh'), connection.ids);
+    shells.push(shell);
+  }
+  return shell.run({ script: `echo '${BEGIN}'\n${script}`, input, timeoutSeconds }).then(removeGreetings);
 }
 
 /** Returns the first login that leads to root, or the failures of all. */
@@ -113,22 +154,35 @@ function closeConnections(): void {
     spawnSync('ssh', [...SSH_OPTIONS, '-Oexit', '--', destination], { stdio: 'ignore', ...ids });
 }
 
+function listSshWords({ destination, usesSudo }: Connection, options: readonly string[]): readonly string[] {
+  const launcher = `exec ${usesSudo ? 'sudo -n -H ' : ''}${LAUNCHER}`;
+  return ['ssh', ...options, ...SSH_OPTIONS, '--', destination, launcher];
+}
+
+/** The first line of the input of `LAUNCHER`. */
+function formatOpening(script: string): string {
+  const { SUDO_USER: person } = process.env;
+  const setPerson = person ? `export SUDO_USER=${quoteForShell(person)}` : 'unset SUDO_USER';
+  const text = `echo '${BEGIN}' >&2; ${setPerson}; ${SEARCH_PATH}\n${script}`;
+  return `${Buffer.from(text).toString('base64')}\n`;
+}
+
 async function runOverSsh(
-  { destination, ids, usesSudo }: Connection,
+  connection: Connection,
   command: HostCommand,
   options: readonly string[] = [],
 ): Promise<HostResult> {
-  const { SUDO_USER: person } = process.env;
-  const script = `echo '${BEGIN}'; echo '${BEGIN}' >&2; ${person ? `export SUDO_USER=${quoteForShell(person)}` : 'unset SUDO_USER'}; ${SEARCH_PATH}\n${command.script}`;
-  const parts = [Buffer.from(script).toString('base64'), '\n', command.input ?? ''];
-  // A prompt would block a command that runs on several hosts.
-  const prompt = command.passwordLogin === undefined ? ['-oBatchMode=yes'] : [];
-  const launcher = `exec ${usesSudo ? 'sudo -n -H ' : ''}${LAUNCHER}`;
-  const { status, output, errors } = await runProgram(
-    ['ssh', ...prompt, ...SSH_OPTIONS, ...options, '--', destination, launcher],
+  const parts = [formatOpening(`echo '${BEGIN}'\n${command.script}`), command.input ?? ''];
+  const prompt = command.passwordLogin === undefined ? BATCH_MODE : [];
+  const result = await runProgram(
+    listSshWords(connection, [...prompt, ...options]),
     { ...command, input: Buffer.concat(parts.map(part => Buffer.from(part))) },
-    ids,
+    connection.ids,
   );
+  return removeGreetings(result);
+}
+
+function removeGreetings({ status, output, errors }: HostResult): HostResult {
   // The script has not run: root's key on a cloud image only prints the name of the right account.
   if (!output.includes(BEGIN)) return { status: UNKNOWN_STATUS, output: '', errors: `${output}${errors}` };
   return { status, output: removeGreeting(output), errors: removeGreeting(errors) };

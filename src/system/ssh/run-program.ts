@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { type HostCommand, type HostResult, UNKNOWN_STATUS } from './host-command.ts';
 
-const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
-const DEFAULT_TIMEOUT_SECONDS = 120;
+export const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+export const DEFAULT_TIMEOUT_SECONDS = 120;
 
 export interface AccountIds {
   readonly uid?: number;
