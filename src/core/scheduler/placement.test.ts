@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../base/time.ts';
 import { parseXml } from '../xml/parse.ts';
-import type { Resource } from './model/resource.ts';
+import { listPrimitives } from './model/tree.ts';
 import { schedule } from './schedule.ts';
 
 interface Situation {
@@ -69,9 +69,6 @@ function run(situation: Situation) {
   assert.ok(parsed.ok);
   return schedule({ cib: parsed.root, now: instant(Date.UTC(2026, 0, 1)), sanitized: true });
 }
-
-const listPrimitives = (resource: Resource): readonly Resource[] =>
-  resource.kind === 'primitive' ? [resource] : resource.children.flatMap(listPrimitives);
 
 /** The node of each primitive after the transition; `-` if it is stopped. */
 const place = (situation: Situation) =>

@@ -7,10 +7,8 @@ import { followsRule } from '../../status/own-rules.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { isAvailable, type Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
+import { listPrimitives } from '../model/tree.ts';
 import { isEligible } from './node-scores.ts';
-
-const listPrimitives = (resource: Resource): readonly Resource[] =>
-  resource.kind === 'primitive' ? [resource] : resource.children.flatMap(listPrimitives);
 
 /** The primitives with a utilization, by the node on which they are active. */
 const indexConsumers = memoize((cluster: Cluster): ReadonlyMap<Node | undefined, readonly Resource[]> => {

@@ -58,15 +58,22 @@ function sumColocatedNeeds(resource: Resource): Demand {
   return { needs, members: colocated };
 }
 
+/** Whether the node can meet the demand, and still keep the running resources that are not assigned yet. */
 function hasRoom(resource: Resource, node: Node, { needs, members }: Demand): boolean {
-  const holders =
-    needs.size === 0 ? [] : listHolders(resource, node).filter(holder => !isAmong(holder, members));
+  const hasNeeds = needs.size > 0;
+  if (!hasNeeds) return hasCapacity(node, needs);
+
+  // The demand has the needs of its own members already.
+  const isOutsider = (holder: Resource): boolean => !isAmong(holder, members);
+  const holders = listHolders(resource, node).filter(isOutsider);
   if (holders.length === 0) return hasCapacity(node, needs);
 
   const total = new Map(needs);
   for (const holder of holders) addNeeds(total, holder, 1);
+
   // A holder's need of another kind is no obstacle for this resource.
-  return hasCapacity(node, new Map([...total].filter(([name]) => needs.has(name))));
+  const contested = new Map([...total].filter(([name]) => needs.has(name)));
+  return hasCapacity(node, contested);
 }
 
 const isAmong = (resource: Resource | undefined, members: ReadonlySet<Resource>): boolean =>

@@ -16,6 +16,10 @@ export function getRootResource(resource: Resource): Resource {
   return top;
 }
 
+/** Returns the resource itself, or all primitives below it. */
+export const listPrimitives = (resource: Resource): readonly Resource[] =>
+  resource.kind === 'primitive' ? [resource] : resource.children.flatMap(listPrimitives);
+
 /** Returns the resource that runs inside a bundle container. */
 export function findContainedResource(resource: Resource): Resource | undefined {
   if (!resource.flags.replicaContainer) return undefined;
