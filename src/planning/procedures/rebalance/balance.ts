@@ -42,6 +42,30 @@ const listMoves = (movable: Movable): readonly Move[] =>
       .map(([to]) => ({ movable, from, to })),
   );
 
+type Loads = Layout['loads'];
+
+/** Half of the amount by which the move lowers the sum of the squares. */
+function computeGain({ movable: { weight }, from, to }: Move, loads: Loads): number {
+  const gap = (loads.get(from) ?? 0) - (loads.get(to) ?? 0);
+  return weight * (gap - weight);
+}
+
+/** The first move with the greatest gain. Nothing if none improves the balance. */
+function findBestMove(candidates: readonly Move[], loads: Loads): Move | undefined {
+  let best: Move | undefined;
+  let bestGain = 0;
+  for (const move of candidates) {
+    const gain = computeGain(move, loads);
+    if (gain <= bestGain) continue;
+
+    best = move;
+    bestGain = gain;
+  }
+  return best;
+}
+
+const hasCopies = ({ hosts }: Movable): boolean => hosts.length > 1;
+
 /**
  * The next moves, each the one with the greatest gain. Of equal ones, that of a copy comes first, because it interrupts no service.
  * The list ends before a second move of one service, so that all of them can be tried at once.
@@ -50,29 +74,28 @@ export function proposeMoves(
   layout: Layout,
   { limit, rejected }: { readonly limit: number; readonly rejected: ReadonlySet<string> },
 ): readonly Move[] {
-  const loads = new Map(layout.loads);
-  const getLoad = (host: string): number => loads.get(host) ?? 0;
-  const getGain = ({ movable: { weight }, from, to }: Move): number =>
-    weight * (getLoad(from) - getLoad(to) - weight);
-
   const listCandidates = (movable: Movable): readonly Move[] =>
     listMoves(movable).filter(move => !rejected.has(identifyMove(move)));
-  const movables = layout.movables.toSorted(
-    (left, right) => Number(right.hosts.length > 1) - Number(left.hosts.length > 1),
+  const copiesFirst = layout.movables.toSorted(
+    (left, right) => Number(hasCopies(right)) - Number(hasCopies(left)),
   );
-  const candidates = new Map(movables.map(movable => [movable.id, listCandidates(movable)]));
+  const candidates = new Map(copiesFirst.map(movable => [movable.id, listCandidates(movable)]));
+
+  const loads = new Map(layout.loads);
+  const addLoad = (host: string, weight: number) => loads.set(host, (loads.get(host) ?? 0) + weight);
 
   const moves: Move[] = [];
   while (moves.length < limit) {
-    let best: Move | undefined;
-    for (const own of candidates.values())
-      for (const move of own) if (getGain(move) > (best === undefined ? 0 : getGain(best))) best = move;
-    if (best === undefined || moves.some(({ movable }) => movable.id === best.movable.id)) break;
+    const best = findBestMove([...candidates.values()].flat(), loads);
+    if (best === undefined) break;
 
     const { movable, from, to } = best;
+    const isSecondMove = moves.some(earlier => earlier.movable.id === movable.id);
+    if (isSecondMove) break;
+
     moves.push(best);
-    loads.set(from, getLoad(from) - movable.weight);
-    loads.set(to, getLoad(to) + movable.weight);
+    addLoad(from, -movable.weight);
+    addLoad(to, movable.weight);
     candidates.set(movable.id, listCandidates({ ...movable, hosts: listHostsAfter(best) }));
   }
   return moves;

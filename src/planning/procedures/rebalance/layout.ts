@@ -1,16 +1,18 @@
 /** The loads of the hosts, and the services that a rebalancing may move. */
 
 import { listProcedures } from '../../../core/cib/procedure-records.ts';
-import { findServiceParts } from '../../../core/cib/service-parts.ts';
+import { findServiceParts, listOwnParts } from '../../../core/cib/service-parts.ts';
 import { listPrimitives } from '../../../core/healing/services.ts';
 import { listCheckedCopies } from '../../../core/health/serving.ts';
-import { listColocatedPairs } from '../../../core/health/ties.ts';
+import { listColocatedPairs, listTies, type Tie } from '../../../core/health/ties.ts';
+import { isTrue } from '../../../core/model/boolean.ts';
 import { findLocationScores } from '../../../core/report/simulation/location-scores.ts';
-import { hasPart } from '../../../core/report/status/resource-properties.ts';
+import { getTopResource, hasPart } from '../../../core/report/status/resource-properties.ts';
 import type { Schedule } from '../../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { hasOwnSetting, mayFollowAttempt } from '../../../core/status/healing-settings.ts';
 import { isJobRunning } from '../../../core/status/jobs.ts';
+import { attribute } from '../../../core/xml/element.ts';
 import { findPlaces } from '../../base/places.ts';
 import { findUnreadyPlaces } from '../../base/unready-places.ts';
 import { listServices, type Service } from '../copies.ts';
@@ -64,6 +66,39 @@ function movesByDefault(status: ClusterStatus, top: ResourceStatus): boolean {
   );
 }
 
+/** Without a stickiness, the scheduler chooses the host again as soon as the constraint of a move is deleted. */
+const isSticky = (status: ClusterStatus, id: string): boolean =>
+  [id, ...listOwnParts(status.cib, id)]
+    .flatMap(part => status.resourceById.get(part) ?? [])
+    .flatMap(listPrimitives)
+    .some(({ stickiness }) => stickiness > 0);
+
+/** A symmetrical order constraint between the starts of two resources, without sets. */
+function isPlainOrder({ kind, source }: Tie): boolean {
+  const hasTwoSides = kind === 'order' && attribute(source, 'first') !== undefined;
+  const isStart = (name: string): boolean => (attribute(source, name) ?? 'start') === 'start';
+  const isSymmetrical = isTrue(attribute(source, 'symmetrical') ?? 'true');
+  return hasTwoSides && isSymmetrical && isStart('first-action') && isStart('then-action');
+}
+
+/**
+ * By service, the orders by which its move certainly restarts a running resource. That saves a run of the scheduler for each
+ * target. The effect of any other order, as between clones or with a live migration, is left to the scheduler.
+ */
+function indexRestartingOrders(status: ClusterStatus): ReadonlyMap<string, readonly Tie[]> {
+  const isPlainAndRunning = (id: string): boolean => {
+    const part = status.resourceById.get(id);
+    if (part === undefined || part.activeOn.length === 0 || part.flags.fenceDevice) return false;
+    const isSingle = ['primitive', 'group'].includes(getTopResource(part).kind);
+    return isSingle && !part.flags.migratable && !isIdleJob(status, id);
+  };
+
+  const orders = listTies(status)
+    .filter(isPlainOrder)
+    .filter(({ required, dependent }) => [required, dependent].every(isPlainAndRunning));
+  return Map.groupBy(orders, ({ required }) => findServiceId(status, required));
+}
+
 /** These have trouble of their own, or hosts with different releases. */
 function listUnsettledServices(status: ClusterStatus): ReadonlySet<string | undefined> {
   const failing = listServices(status).filter(
@@ -99,6 +134,7 @@ export function readLayout({ status, cluster }: Schedule, named: readonly string
   const places = findPlaces(cluster);
   const unready = findUnreadyPlaces(status);
   const unsettled = listUnsettledServices(status);
+  const orders = indexRestartingOrders(status);
   const locations = Map.groupBy(findLocationScores(status), ({ resource }) =>
     findServiceId(status, resource),
   );
@@ -116,6 +152,11 @@ export function readLayout({ status, cluster }: Schedule, named: readonly string
     if (leader === undefined || !running.every(mayMove)) return [];
 
     const services = running.map(({ id }) => id);
+    const restartsOthers = services
+      .flatMap(id => orders.get(id) ?? [])
+      .some(({ dependent }) => !services.includes(findServiceId(status, dependent)));
+    if (restartsOthers || !services.some(id => isSticky(status, id))) return [];
+
     const hosts = listHosts(leader);
     // Its move would interrupt a service that is declared with several copies.
     if (leader.kind === 'several' && hosts.length < 2) return [];

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { now, run } from '../../../../test/support/clusters/decision-fixture.ts';
 import { startWithDc } from '../../../../test/support/clusters/paper-cluster.ts';
-import type { ScheduleInput } from '../../../core/scheduler/schedule.ts';
+import { type ScheduleInput, schedule } from '../../../core/scheduler/schedule.ts';
 import { replaceLocations } from '../holds.ts';
 import { planProcedure } from '../procedure.ts';
+import { readLayout } from './layout.ts';
 
 const formatService = (id: string, rest = 'meta self-heal=true'): string =>
   `primitive ${id} ocf:pacemaker:Dummy op monitor interval=10s ${rest}`;
@@ -99,6 +100,33 @@ for (const [title, text, steps] of [
   ],
 ] as const)
   test(`a rebalancing obeys ${title}`, () => assert.deepEqual(plan(createInput(text)).steps, steps));
+
+test('a service without stickiness is no candidate, unless a colocated one holds it', () => {
+  const loose = 'meta self-heal=true resource-stickiness=0';
+  const input = createInput(
+    `${formatServices('s1 s2', loose)}\n${formatService('s3')}\ncolocation with inf: s3 s2`,
+  );
+  assert.deepEqual(
+    readLayout(schedule(input), []).movables.map(({ services }) => services),
+    [['s2', 's3']],
+  );
+});
+
+const AFTER_S1 = `${THREE}\norder after Mandatory: s1 s2`;
+
+test('a service whose move would restart a follower is no candidate', () => {
+  const listCandidates = (text: string): readonly string[] =>
+    readLayout(schedule(createInput(text)), []).movables.map(({ id }) => id);
+
+  assert.deepEqual(listCandidates(AFTER_S1), ['s2', 's3']);
+  assert.deepEqual(listCandidates(`${AFTER_S1} symmetrical=false`), ['s1', 's2', 's3']);
+  assert.deepEqual(listCandidates(`${AFTER_S1}\ncolocation with inf: s2 s1`), ['s1', 's3']);
+});
+
+test('the move of a follower in the same plan does not hide its restart', () => {
+  const input = createInput(`${THREE}\norder after Mandatory: ( s1 ) ( s2 )`);
+  assert.deepEqual(plan(input).steps, ['move s2 from a to b', 'move s3 from a to c']);
+});
 
 test('a host without room gets no service', () => {
   const input = createInput(

@@ -47,6 +47,16 @@ export const createStage = (moves: readonly Move[]): Stage => ({
 const listChanges = (transitions: readonly Schedule[]) =>
   transitions.flatMap(transition => listPlannedActions(transition)).filter(isChanging);
 
+/** Whether an action of one move waits for an action of another. */
+function hasOrderedMoves(transition: Schedule, findMove: (resource: string) => Move | undefined): boolean {
+  const actions = listPlannedActions(transition);
+  const owners = actions.map(({ resource }) => findMove(resource));
+  return actions.some(({ after }, i) => {
+    const isOther = (position: number): boolean => ![undefined, owners[i]].includes(owners[position]);
+    return owners[i] !== undefined && after.some(isOther);
+  });
+}
+
 /** The cluster after the moves. Nothing if one fails, touches another service or copy, or would need a lasting constraint. */
 function rehearse(input: ScheduleInput, before: Schedule, moves: readonly Move[]): Schedule | undefined {
   const { transitions, status } = lookAhead(
@@ -61,11 +71,15 @@ function rehearse(input: ScheduleInput, before: Schedule, moves: readonly Move[]
     listChanges(schedules).filter(
       ({ resource }) => findService(status, resource) !== undefined && !isIdleJob(before.status, resource),
     );
+  const findMove = (resource: string): Move | undefined => byService.get(findServiceId(status, resource));
   const isIntended = ({ resource, node }: { readonly resource: string; readonly node: string }): boolean => {
-    const move = byService.get(findServiceId(status, resource));
+    const move = findMove(resource);
     return move !== undefined && (node === move.from || node === move.to);
   };
   if (!listServiceChanges(transitions).every(isIntended)) return undefined;
+
+  // Suppose s2 is ordered after s1. If both move at once, s2 has no needless restart. But the procedure moves s1 alone.
+  if (transitions.some(transition => hasOrderedMoves(transition, findMove))) return undefined;
 
   const after = schedule({ ...input, cib: deleteRebalanceHolds(status.cib) });
   return listServiceChanges([after]).length === 0 ? after : undefined;
