@@ -61,6 +61,7 @@ export const GATE: readonly string[] = [
 const LAB = [ROOT, PACKAGES];
 const PATRONI = needPackages('patroni etcd-server python3-etcd');
 const RPM = needPackages('rpm rpmlint lintian createrepo-c dnf zypper');
+const MARIADB = needPackages('mariadb-server mariadb-backup');
 const BUSYBOX = needPackages('busybox');
 const GUESTS = needPackages('libfaketime policycoreutils');
 
@@ -106,6 +107,12 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/interrupted-upgrade': { minutes: 20 },
   'lab/lasting-alerts': { minutes: 11 },
   'lab/late-names': { needs: [RPM] },
+  'lab/mariadb-application': {
+    needs: [MARIADB, needPackages('sysbench wordpress php-cli php-mysql')],
+    minutes: 20,
+    runsAlone: true,
+  },
+  'lab/mariadb-campaign': { variables: 'FAULTS=100', needs: [MARIADB], minutes: 45 },
   'lab/matrix': { minutes: 60, runsAlone: true },
   'lab/newer-clients': { needs: [DEBIAN_13], minutes: 8 },
   'lab/night': { minutes: 20 },
@@ -165,6 +172,10 @@ function listLabJobs(): readonly JobDefinition[] {
     createLabJob('lab/postgresql-judge-of-two', judge, {
       variables: 'SERVERS=2 RANDOM_FAULTS=20',
       minutes: 45,
+    }),
+    createLabJob('lab/mariadb-campaign-of-two', 'test/lab/mariadb-campaign.test.ts', {
+      ...LAB_SETTINGS['lab/mariadb-campaign'],
+      variables: 'SERVERS=2 FAULTS=100 SEED=2',
     }),
     createLabJob('figures/patroni', judge, {
       variables: 'MANAGER=patroni SERVERS=3 FAULTS=crash,power,standby,isolation,disk',

@@ -32,6 +32,14 @@ export const slowDown = (configuration: string): string =>
     .replace(/timeout=\d+s/g, 'timeout=600s')
     .replace(/interval=(\d+)s/g, (_, seconds) => `interval=${6 * Number(seconds)}s`);
 
+/** The commands that give a folder a file system of its own, which writes nothing back unless a program flushes it. */
+export const formatLossyDisk = (folder: string): string => `set -e
+mkfs.ext4 -q /dev/vdb -d ${folder}
+echo '/dev/vdb ${folder} ext4 commit=3600,noauto_da_alloc' >>/etc/fstab
+mount ${folder}
+echo vm.dirty_writeback_centisecs=0 >/etc/sysctl.d/writeback.conf
+sysctl -qp /etc/sysctl.d/writeback.conf`;
+
 /** Declares a test in new guests. After a failure, it prints their logs. */
 export function testInGuests(
   title: string,

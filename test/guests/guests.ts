@@ -152,10 +152,24 @@ export class Guests {
 
   /** The guest runs no further instruction. Only the fence agent starts it again, with an empty memory. */
   cutPower(name: string): Promise<void> {
+    return this.#command(name, 'stop');
+  }
+
+  /** Does what the fence agent does, for a guest that no other one can fence. */
+  restorePower(name: string): Promise<void> {
+    return this.#command(name, 'system_reset\ncont');
+  }
+
+  /** The network namespace of `router`, for `nsenter --net`. */
+  locateNetwork(): string {
+    return join('/run/netns', this.#network);
+  }
+
+  #command(name: string, lines: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const socket = createConnection(this.#monitorOf(name));
       socket.on('error', reject).on('close', () => resolve());
-      socket.resume().end('stop\n');
+      socket.resume().end(`${lines}\n`);
     });
   }
 

@@ -6,15 +6,9 @@ import { DATA } from '../lab/postgresql.ts';
 import { PowerCuts } from '../lab/postgresql-power-cuts.ts';
 import { AS_POSTGRES, DatabaseSite } from '../lab/postgresql-site.ts';
 import { createTestFolder } from '../support/hosts/test-folder.ts';
-import { loadConfiguration, slowDown, startTwoNodes, testInGuests } from './guest-test.ts';
+import { formatLossyDisk, loadConfiguration, slowDown, startTwoNodes, testInGuests } from './guest-test.ts';
 
-/** The data have a file system of their own, which writes nothing back unless a program flushes it. */
-const PREPARATION = `set -e
-mkfs.ext4 -q /dev/vdb -d /var/lib/postgresql
-echo '/dev/vdb /var/lib/postgresql ext4 commit=3600,noauto_da_alloc' >>/etc/fstab
-mount /var/lib/postgresql
-echo vm.dirty_writeback_centisecs=0 >/etc/sysctl.d/writeback.conf
-sysctl -qp /etc/sysctl.d/writeback.conf
+const PREPARATION = `${formatLossyDisk('/var/lib/postgresql')}
 echo 'host all,replication all 10.77.0.0/24 trust' >>/etc/postgresql/15/main/pg_hba.conf
 printf 'jit = off\\nwal_sender_timeout = 90s\\nwal_receiver_timeout = 90s\\n' >>/etc/postgresql/15/main/postgresql.conf
 /usr/lib/pacemaker-ts/bin/launch postgresql-agent setup <<END

@@ -165,6 +165,16 @@ export class Hosts {
     );
   }
 
+  /** The network namespace of a running host, for `nsenter --net`. */
+  locateNetwork(host: string): string {
+    return `/proc/${readFileSync(join(this.#folder, host, 'pid'), 'utf8').trim()}/ns/net`;
+  }
+
+  /** A file that a host has written, as a path of this machine. The host can be off. */
+  locateFile(host: string, path: string): string {
+    return join(this.#folder, host, 'upper', path);
+  }
+
   /** Hosts that were switched off by fencing, in this order. */
   readFencedHosts(): readonly string[] {
     const log = readFileSync(join(this.#folder, 'fence/log'), 'utf8');
@@ -177,7 +187,7 @@ export class Hosts {
     cpSync(join(this.#folder, 'fence', 'log'), join(target, 'fencing.log'));
     for (const host of this.names) {
       for (const folder of ['log', 'lib/pacemaker']) {
-        const source = join(this.#folder, host, 'upper', 'var', folder);
+        const source = this.locateFile(host, join('var', folder));
         if (existsSync(source)) cpSync(source, join(target, host, folder), { recursive: true });
       }
       const journal = ['--directory', join(target, host, 'log', 'journal'), '--output=short-precise'];

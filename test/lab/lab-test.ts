@@ -10,10 +10,11 @@ export function testOnHosts(
   count: number,
   body: (hosts: Hosts, context: TestContext) => Promise<void>,
   neededFiles: readonly string[] = [],
+  { timeoutMs = 3_600_000 } = {},
 ): void {
   const missing = neededFiles.find(path => !existsSync(path));
   const skip = findObstacle() ?? (missing === undefined ? false : `${missing} is not installed`);
-  test(title, { skip, timeout: 3_600_000 }, async context => {
+  test(title, { skip, timeout: timeoutMs }, async context => {
     const hosts = await Hosts.start(count);
     // A subtest that fails throws no error in the body.
     context.afterEach(subtest => {

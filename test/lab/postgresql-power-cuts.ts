@@ -1,41 +1,10 @@
 /** Cuts the power in each step of a promotion, a rewind and a copy, on two nodes with pgbench running. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { gzipSync } from 'node:zlib';
+import { formatBreakpoint, formatWaitForBreakpoint, installBreakpoints } from './breakpoints.ts';
 import { waitUntil } from './hosts.ts';
 import { DATA, formatClient, SLOW_MS } from './postgresql.ts';
 import { AS_POSTGRES, type DatabaseSite } from './postgresql-site.ts';
-
-/** A link whose target is a pattern for `PROGRAM CALL ARGUMENT`. */
-const BREAKPOINT = '/var/lib/breakpoint';
-const REACHED = '/tmp/breakpoint-reached';
-
-/** Some steps last only microseconds. This library holds a process before the call of the breakpoint. */
-const LIBRARY = `#define _GNU_SOURCE
-#include <dlfcn.h>
-#include <errno.h>
-#include <fnmatch.h>
-#include <stdio.h>
-#include <sys/prctl.h>
-#include <unistd.h>
-static void hold(const char *call, const char *argument) {
-  char pattern[256] = "", program[16], event[1024];
-  int saved = errno;
-  prctl(PR_GET_NAME, program);
-  snprintf(event, sizeof event, "%s %s %s", program, call, argument);
-  if (readlink("${BREAKPOINT}", pattern, 255) > 0 && !fnmatch(pattern, event, 0))
-    for (symlink(pattern, "${REACHED}");;) pause();
-  errno = saved;
-}
-#define NEXT(name) ((typeof(&name))dlsym(RTLD_NEXT, #name))
-__attribute__((constructor)) static void begin(int count, char **words) { if (count > 1) hold("exec", words[1]); }
-int rename(const char *from, const char *to) { hold("rename", to); return NEXT(rename)(from, to); }
-int unlink(const char *path) { hold("unlink", path); return NEXT(unlink)(path); }
-int mkdir(const char *path, unsigned mode) { hold("mkdir", path); return NEXT(mkdir)(path, mode); }
-`;
 
 const STEPS = {
   'promotion: the record has changed': 'pg_ctl exec promote',
@@ -73,17 +42,8 @@ export class PowerCuts {
     this.#cutPower = cutPower;
   }
 
-  /** Only later processes load the library. */
-  async installLibrary(): Promise<void> {
-    const { hosts, nodes } = this.#site;
-    const [built, installed] = [join(hosts.sharedFolder, 'breakpoint.so'), '/usr/lib/breakpoint.so'];
-    execFileSync('cc', ['-shared', '-fPIC', '-xc', '-o', built, '-'], { input: LIBRARY });
-    const encoded = gzipSync(readFileSync(built)).toString('base64');
-    for (const node of nodes)
-      await hosts.execute(
-        node,
-        `echo ${encoded} | base64 -d | gunzip >${installed} && echo ${installed} >/etc/ld.so.preload`,
-      );
+  installLibrary(): Promise<void> {
+    return installBreakpoints(this.#site.hosts, this.#site.nodes);
   }
 
   /** A unit of `scale` has 15 MB. `rate` counts transactions per second. */
@@ -121,18 +81,14 @@ export class PowerCuts {
   }
 
   #setBreakpoint(host: string, step: Step | undefined): Promise<string> {
-    const pattern = step === undefined ? 'none' : STEPS[step];
-    return this.#site.hosts.execute(
-      host,
-      `ln -sfn '${pattern}' ${BREAKPOINT}; rm -f ${REACHED}; sync /var/lib /tmp`,
-    );
+    return this.#site.hosts.execute(host, `${formatBreakpoint(step && STEPS[step])}; sync /var/lib /tmp`);
   }
 
   async #cutAtEach(host: string, steps: readonly Step[]): Promise<void> {
     const { hosts, pauseMs } = this.#site;
     for (const [i, step] of steps.entries()) {
       const isReached = () =>
-        hosts.execute(host, `timeout 60 sh -c 'until [ -L ${REACHED} ]; do sleep 1; done'`).then(
+        hosts.execute(host, formatWaitForBreakpoint({ pauseSeconds: 1 })).then(
           () => true,
           () => wait(pauseMs, false),
         );
