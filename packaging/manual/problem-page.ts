@@ -47,7 +47,7 @@ const UNSAFE_SETTINGS = [
     '`on-fail=ignore` for a stop or a demotion, except for a gate',
     '`requires=quorum` or `nothing` for a service that may run only once; not for the address of the recipe `stateless`, if only one partition can have quorum',
     '`resource-discovery=never` on a node where the resource may run',
-    '`ocf:pacemaker:PostgreSQL` or `Redis` outside an anonymous clone with `promotable=true`, `notify=true` and one primary',
+    '`ocf:pacemaker:PostgreSQL`, `MariaDB` or `Redis` outside an anonymous clone with `promotable=true`, `notify=true` and one primary',
     'a clone of `IPaddr2` with `unique_clone_address`, but without `globally-unique=true`',
     'different values for the older and the newer name of one option',
     'a preference for the gateway that does not outweigh the stickiness',

@@ -23,6 +23,9 @@ const postgresql = mode => ({
   '/etc/postgresql/15/main/start.conf': `# auto: start it\n${mode}\n`,
   '/etc/postgresql/15/main/postgresql.conf': "data_directory = '/data'\t# comment\n",
 });
+const MARIADB =
+  'primitive server ocf:pacemaker:MariaDB datadir=/lib/mysql\nclone shop server meta promotable=true';
+const SECRET = { '/lib/mysql.cluster/secret': '"sesame"' };
 const OTHER_NUMBERS = { shell: 'getent() { echo mysql:x:10$(echo $host | tr -dc 0-9):110; }' };
 const mountUnit = (what, where, others = {}, file = 'FragmentPath=/usr/data.mount') =>
   withUnits({ 'data.mount': `What=${what}; Where=${where}; ${file}`, ...others });
@@ -386,6 +389,37 @@ for (const [title, configuration, host, expected] of [
   ],
   ['manual in start.conf', DATABASE, postgresql('manual'), NONE],
   ['auto for another database', `${DATABASE}2`, postgresql('auto'), NONE],
+  ['a prepared host of MariaDB', MARIADB, SECRET, NONE],
+  [
+    'an enabled unit of MariaDB',
+    MARIADB,
+    { ...SECRET, ...enable('mariadb.service') },
+    /^WARNING: node1, node2: mariadb.service is enabled.*\n$/,
+  ],
+  [
+    'a new host of MariaDB',
+    MARIADB,
+    {},
+    /password for the replication is missing; "crm script run mariadb id=shop"/,
+  ],
+  [
+    'a MariaDB without its secret',
+    MARIADB,
+    { '/lib/mysql.cluster/mark': '1' },
+    /password for the replication/,
+  ],
+  [
+    'a MariaDB whose data folder is a link',
+    MARIADB,
+    { '/lib/mysql': '->data', '/lib/data/ibdata1': '', '/lib/data.cluster/secret': '"sesame"' },
+    NONE,
+  ],
+  [
+    'a host that may run no MariaDB',
+    `${MARIADB}\nlocation never shop -inf: node2`,
+    {},
+    /^WARNING: node1: [^\n]*\n$/,
+  ],
   [
     'an unknown name',
     'primitive db galera wsrep_cluster_address="gcomm://a,b:4567,10.0.0.3" check_user=watch',

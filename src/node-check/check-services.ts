@@ -8,6 +8,7 @@ import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
 import { checkConnectionResets } from './connection-resets.ts';
 import { checkDrbdFencing } from './drbd.ts';
 import { checkGaleraAccess } from './galera.ts';
+import { checkMariadbSecret } from './mariadb.ts';
 import { checkAddresses } from './network.ts';
 import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
@@ -30,6 +31,7 @@ const CHECKS = {
   logins: checkMigrationLogins,
   names: checkGaleraNames,
   galera: checkGaleraAccess,
+  mariadb: checkMariadbSecret,
   redis: checkAppendOnlyFile,
   redisPassword: checkQuotedPassword,
   owners: probeOwners,

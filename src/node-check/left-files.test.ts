@@ -70,7 +70,13 @@ for (const [title, setup, before, change, expected] of [
   ['the end of storage=external', STATE, `${UNIT} meta storage=external`, UNIT, LEFT],
   ['the loss of its disk', STATE, onDisk('/var/lib/shop'), disk('/srv/other'), LEFT],
   ['an old harm beside the loss of another disk', STATE, onDisk('/srv/a'), disk('/srv/other'), ACCEPTED],
-  ['MariaDB without a disk', MARIADB, '', UNIT, /mariadb.service is a database .* the recipe database/],
+  [
+    'MariaDB without a disk',
+    MARIADB,
+    '',
+    UNIT,
+    /mariadb.service is a database .* the recipe mariadb, database/,
+  ],
   ['MariaDB with a disk', MARIADB, '', onDisk('/srv/db'), ACCEPTED],
 ] as const)
   test(

@@ -8,7 +8,7 @@ import { findUnitName } from './units.ts';
 
 /** Their units have no `StateDirectory=`, or their settings can name another folder. */
 const DATABASES = [
-  { units: /^(?:mariadb|mysqld?)[.@]/, folders: ['/var/lib/mysql'], recipes: 'database or galera' },
+  { units: /^(?:mariadb|mysqld?)[.@]/, folders: ['/var/lib/mysql'], recipes: 'mariadb, database or galera' },
   {
     units: /^postgresql(?:-\d+)?[.@]/,
     folders: ['/var/lib/postgresql', '/var/lib/pgsql'],

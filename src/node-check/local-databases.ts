@@ -30,7 +30,7 @@ export function adviseMovingAside(mountPoint: string, folder = mountPoint): stri
 const findMountPoint = (service: NewService): string =>
   normalizeFolder(service.newMountPoints.find(point => isInFolder(getDataFolder(service), point)) ?? '/');
 
-export const getDataFolder = ({ parameters }: NewService): string =>
+export const getDataFolder = ({ parameters }: Pick<NewService, 'parameters'>): string =>
   normalizeFolder(parameters.get('datadir') ?? MYSQL_DATA_FOLDER);
 
 /** The agent would mount the disk over the files of that server, and start a second one beside it. */

@@ -92,6 +92,12 @@ export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => re
     Filesystem: ({ device = '', fstype = '' }) => [[{ kind: 'source', device, type: fstype }]],
     galera: listMysqlNeeds,
     'LVM-activate': () => [needProgram('lvm')],
+    MariaDB: ({ user, config }) => [
+      needProgram('mariadbd'),
+      needProgram('mariadb-backup'),
+      needName('account', user ?? 'mysql'),
+      needPath(config),
+    ],
     mariadb: listMysqlNeeds,
     mysql: listMysqlNeeds,
     nginx: ({ httpd, configfile }) => [needProgram(httpd, ...NGINX), needPath(configfile)],

@@ -20,7 +20,7 @@ import {
 
 /** These create no interface and no route. Any other agent may do so before the address starts. */
 const NO_NETWORK_AGENTS =
-  /^(?:Dummy|Stateful|Filesystem|LVM-activate|drbd|nfsserver|exportfs|nginx|apache|mysql|galera|redis|Redis|PostgreSQL|pgsql|pgsqlms)$/;
+  /^(?:Dummy|Stateful|Filesystem|LVM-activate|drbd|nfsserver|exportfs|nginx|apache|mysql|MariaDB|galera|redis|Redis|PostgreSQL|pgsql|pgsqlms)$/;
 
 export const getAddress = ({ parameters }: Subject): string =>
   normalizeAddress(getIpParameter(parameters) ?? '');

@@ -33,6 +33,7 @@ export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
   names: 'a name in `wsrep_cluster_address` of Galera that does not resolve',
   galera:
     'a server of Galera whose allowlist is empty or lacks a node, whose agent logs in as root, or that copies with the default rsync',
+  mariadb: 'a host of a replicated MariaDB without the password for the replication',
   redis: 'a primary of Redis that runs without `appendonly`',
   redisPassword: "a password of Redis in quotes, with which the distribution's agent cannot log in",
   owners: 'other numbers for the account of `mysql` or `pgsql` on a shared disk',

@@ -30,7 +30,7 @@ const PACKAGED_SERVERS: readonly PackagedServer[] = [
     configuration: ['configfile', /^\/etc\/(?:apache2|httpd\/conf)\/(?:apache2|httpd).conf$/],
   },
   {
-    agents: /^(?:mysql|mariadb|galera)$/,
+    agents: /^(?:mysql|mariadb|MariaDB|galera)$/,
     units: ['mariadb', 'mysql', 'mysqld'],
     configuration: ['config', /^\/etc\/(?:mysql\/)?my.cnf$/],
   },

@@ -45,7 +45,9 @@ const REFUSALS: readonly Cause[] = [
   {
     reason: 'a replicated server cannot start outside its clone',
     covers: ({ row, column, door }) =>
-      column === 'stop, delete' && door !== 'pcs' && /ocf:pacemaker:(?:PostgreSQL|Redis)/.test(row.text),
+      column === 'stop, delete' &&
+      door !== 'pcs' &&
+      /ocf:pacemaker:(?:MariaDB|PostgreSQL|Redis)/.test(row.text),
     complaint: /^refused: .*crm service remove svc/s,
   },
 ];
@@ -57,7 +59,7 @@ const AS_IN_CRMSH: readonly Cause[] = [
       column === 'stop, delete' &&
       door !== 'pcs' &&
       row.shape !== 'primitive' &&
-      !/ocf:pacemaker:(?:PostgreSQL|Redis)/.test(row.text),
+      !/ocf:pacemaker:(?:MariaDB|PostgreSQL|Redis)/.test(row.text),
     complaint: /^left: /,
   },
   {

@@ -119,7 +119,7 @@ function noteKeptFolder(
 export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] =>
   listDatabases(status).flatMap(database => {
     const { id, product, instances } = database;
-    const { judgeDatabase, judgeCopy, judgeNodes } = CHECKS[product];
+    const { page, judgeDatabase, judgeCopy, judgeNodes } = CHECKS[product];
 
     const ofCopies = listCopies(instances).flatMap(copy =>
       [
@@ -134,7 +134,13 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
     return [...ofDatabase, ...ofCopies, ...ofNodes].flatMap(judgement =>
       judgement === undefined
         ? []
-        : { kind: 'database-copy' as const, subject: id, resources: [id], ...judgement },
+        : {
+            kind: 'database-copy' as const,
+            subject: id,
+            resources: [id],
+            ...(page && { page }),
+            ...judgement,
+          },
     );
   });
 

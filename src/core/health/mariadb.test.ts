@@ -30,6 +30,15 @@ test('a table outside of InnoDB warns and alerts, with one alert for all primari
   );
 });
 
+test('a problem leads to the guide of its product', () => {
+  const findPage = (product: string) =>
+    createOverview(readCopies(product, 'db-state="conflict: newer"')).problems.find(
+      ({ kind }) => kind === 'database-copy',
+    ).page;
+  assert.equal(findPage('MariaDB'), 'operating/mariadb.md#read-the-status');
+  assert.equal(findPage('PostgreSQL'), 'operating/replicated-database.md#read-its-state');
+});
+
 test('the attributes of PostgreSQL mean nothing for MariaDB, and the other way round', () => {
   const ofPostgresql = 'db-wal-archive="lost: a file" db-untried-settings=ssl db-used-up-connections=97';
   assert.equal(describeCopyProblems(readCopies('MariaDB', `db-state=standby ${ofPostgresql}`)), '');

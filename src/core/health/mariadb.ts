@@ -6,7 +6,7 @@ import { type Database, listCopies } from './databases.ts';
 import type { Judgement, ProductChecks } from './product-checks.ts';
 
 /** The cause of the problem of a database with tables that a crash can damage, or with events. */
-export const UNSAFE_OBJECTS = 'unsafe-objects';
+const UNSAFE_OBJECTS = 'unsafe-objects';
 
 /** Only the primary reports them, but all copies have them. So the problem names no node, and outlasts a switchover. */
 function judgeUnsafeObjects(
@@ -30,6 +30,7 @@ function judgeUnsafeObjects(
 }
 
 export const MARIADB_CHECKS: ProductChecks = {
+  page: 'operating/mariadb.md#read-the-status',
   formatSetUp: (id, ...values) => formatScript('mariadb', id, ...values),
   formatTakeoverPlan: (id, node) => formatScript('mariadb-takeover', id, `primary=${node}`, '--plan'),
   formatAdoption: (id, node) => formatScript('mariadb-takeover', id, `primary=${node}`),

@@ -48,7 +48,7 @@ export interface Problem {
 }
 
 /** A problem as its finder reports it. Without `resources` and `nodes`, it concerns its subject. */
-export interface Finding extends Partial<Omit<Problem, 'warns' | 'page'>> {
+export interface Finding extends Partial<Omit<Problem, 'warns'>> {
   readonly kind: Problem['kind'];
   readonly severity: Problem['severity'];
   readonly text: string;
@@ -120,7 +120,7 @@ function completeFinding(status: ClusterStatus, { noWarning, ...finding }: Findi
     since: null,
     ...finding,
     warns: severity === 'failed' || (severity === 'attention' && warnsOfAttention),
-    page: row.page,
+    page: finding.page ?? row.page,
   };
 }
 

@@ -8,6 +8,8 @@ export type Judgement = Omit<Finding, 'kind'>;
 type Judgements = readonly (Judgement | undefined)[];
 
 export interface ProductChecks {
+  /** The page of the manual for its problems, if that is not the page of their kind. */
+  readonly page?: string;
   /** The command line of the set-up. */
   readonly formatSetUp: (id: string, ...values: readonly string[]) => string;
   /** The command line that shows the loss of a takeover by this node. */

@@ -331,6 +331,7 @@ unless --may-empty gives them up. On the node of its primary, the restart moves 
         'The default for NODE is the node of the last failure, or else one where the resource is active.',
         'For a group, the log is that of the member that has failed last, or else of its unit.',
         'The command needs no ssh, but the permission to configure resources. It shows at most 32 KB, and masks secrets.',
+        'For MariaDB, it includes the end of the error log.',
         'For ocf:pacemaker:PostgreSQL, it also reads the end of the log of the server, which needs ssh.',
       ].join('\n'),
       hasPlan: false,

@@ -10,6 +10,8 @@ for (const [type, parameters, expected] of [
   ['redis', { rundir: '/run/cache' }, ['/run/cache/redis-server.pid']],
   ['mysql', { pid: '/run/db' }, ['/run/db']],
   ['galera', {}, ['/var/run/mysqld/mysqld.pid', '/var/run/mysql/mysqld.pid']],
+  ['MariaDB', { datadir: '/var/lib/mysql' }, ['/run/mysqld/mysqld.pid', '/run/mariadb/mariadb.pid']],
+  ['MariaDB', { config: '/etc/second.cnf' }, []],
   ['pgsqlms', { pgdata: '/data' }, ['/data/postmaster.pid']],
   ['anything', {}, ['/var/run/anything_db.pid']],
   [

@@ -13,6 +13,9 @@ import { isRunning } from './process-handle.ts';
 
 /** The default PID files of MySQL on Debian, and on other distributions. */
 const MYSQL_DEFAULTS = ['/var/run/mysqld/mysqld.pid', '/var/run/mysql/mysqld.pid'];
+/** Those in the options of Debian, and of Red Hat. */
+const MARIADB_DEFAULTS = ['/run/mysqld/mysqld.pid', '/run/mariadb/mariadb.pid'];
+const USUAL_OPTIONS = /^(?:\/etc\/(?:mysql\/)?my\.cnf)?$/;
 const MAX_BYTES = 32;
 const SETTLE_MS = 3000;
 const SETTLE_POLL_MS = 100;
@@ -29,6 +32,8 @@ export function listPidFiles({ agent, resource, parameters }: Service): readonly
     return ['redis', 'valkey'].map(product =>
       join(parameters.rundir ?? `/run/${product}`, `${product}-server.pid`),
     );
+  // The agent leaves the pid file to the options. With other options, the usual file can belong to another server.
+  if (agent.type === 'MariaDB') return USUAL_OPTIONS.test(parameters.config ?? '') ? MARIADB_DEFAULTS : [];
   if (agent.type === 'anything' && !parameters.pidfile) return [`/var/run/anything_${resource}.pid`];
   if (/^(?:mysql|mariadb|galera)$/.test(agent.type))
     return parameters.pid ? [parameters.pid] : MYSQL_DEFAULTS;

@@ -34,7 +34,7 @@ export interface Inspection extends Job {
 
 /** The OCF agents for which `node-check/harms.ts` has a check. It has one for each unit. */
 const INSPECTED_AGENTS =
-  /^(?:IPaddr2?|IPv6addr|Filesystem|drbd|nfsserver|exportfs|VirtualDomain|nginx|apache|mysql|mariadb|galera|redis|Redis|PostgreSQL|pgsql|pgsqlms)$/;
+  /^(?:IPaddr2?|IPv6addr|Filesystem|drbd|nfsserver|exportfs|VirtualDomain|nginx|apache|mysql|mariadb|MariaDB|galera|redis|Redis|PostgreSQL|pgsql|pgsqlms)$/;
 
 const isInspected = ({ agent }: ResourceStatus): boolean =>
   agent !== undefined && (agent.standard !== 'ocf' || INSPECTED_AGENTS.test(agent.type));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
+import { MARIADB } from '../../core/crm-language/recipes/mariadb.ts';
 import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { REDIS } from '../../core/crm-language/recipes/redis.ts';
 import { fillNamedTemplate, fillTemplate } from '../../core/crm-language/recipes/templates.ts';
@@ -179,6 +180,21 @@ test('the line of a database that is set up keeps the folders that the set-up ha
     formatText(apply(applied, `${DATABASE} strict=true`)),
     /pgdata="\/srv\/data" bindir="\/opt\/bin" strict=true/,
   );
+});
+
+test('the line of a MariaDB waits for its set-up, and then keeps the paths that the set-up has found', () => {
+  const line = 'script mariadb ip=192.0.2.5 primary=n1';
+  assert.deepEqual(mergeFile(EMPTY, { text: line }).setUps, [
+    'crm script run mariadb ip=192.0.2.5 primary=n1',
+  ]);
+
+  const text = fillTemplate('mariadb', MARIADB, { ip: '192.0.2.5' }).text;
+  const setUp = load(EMPTY, text.replace(':MariaDB', ':MariaDB params datadir=/srv/data'));
+  assert.deepEqual(mergeFile(setUp, { text: line }).setUps, []);
+
+  const applied = apply(setUp, line);
+  assert.equal(formatText(applied), formatText(setUp));
+  assert.match(formatText(apply(applied, `${line} strict=true`)), /datadir="\/srv\/data".*strict=true/);
 });
 
 for (const [line, message] of [

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inject, load, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { createDatabase } from '../../../test/support/clusters/paper-database.ts';
 import { fillNamedTemplate } from '../../core/crm-language/recipes/templates.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { mergeFile } from '../apply/merge-file.ts';
@@ -34,6 +35,14 @@ test('the parts stop in their order before they are deleted', () => {
   assert.deepEqual(removal.notes, [
     'the hosts keep the unit shop, all programs, their settings and their data',
   ]);
+});
+
+test('the removal of a MariaDB names the node with the newest data, and the files that keep it read-only', () => {
+  const [, place, steps] = remove(createDatabase({ product: 'MariaDB' }).cib).notes;
+  assert.match(place, /^the newest data of shop are on n1,/);
+  assert.match(steps, /delete \/var\/lib\/mysql\/pacemaker-copy.json and zz-pacemaker-replication.cnf /);
+
+  assert.equal(remove(createDatabase({ product: 'PostgreSQL' }).cib).notes.length, 1);
 });
 
 for (const [title, statement, kept] of [
