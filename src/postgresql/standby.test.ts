@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { uptime } from 'node:os';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   createCopy,
+  type FakeDatabase,
   onFirstTimeline,
   probe,
   readScore,
@@ -34,6 +36,52 @@ test('a standby outside the record has a score only close behind the primary, an
     await tendStandby(db.context);
     assert.equal(readScore(db), score);
   }
+});
+
+/** This primary has all WAL of the local copy. */
+const LATER_PRIMARY = { position: { ...SUCCESSOR.position, timeline: { id: 2, begin: 256 } } };
+
+const readReportedTimeline = (db: FakeDatabase): number =>
+  JSON.parse(db.attributes.get('db-report')).position.timeline.id;
+
+/** The first query of the action still finds the former timeline. */
+function joinTimelineSoon(db: FakeDatabase): void {
+  setImmediate(() => {
+    db.setFacts({ isStreaming: true });
+    db.write('facts', db.read('facts').replace('7|1|', '7|2|'));
+    db.write('data/pg_wal/00000002.history', '1\t0/100\tno recovery target specified\n');
+  });
+}
+
+test('the action that gives a standby its new primary also reports the new timeline', async context => {
+  const db = await startStandby(context);
+  setPrimary(db, LATER_PRIMARY);
+  joinTimelineSoon(db);
+  await tendStandby(db.context);
+  assert.equal(readReportedTimeline(db), 2);
+  assert.equal(readScore(db), SCORES.streaming);
+});
+
+test('a standby that does not reach its new primary holds up only one action', async context => {
+  const db = await startStandby(context);
+  setPrimary(db, LATER_PRIMARY);
+  await tendStandby(db.context);
+  assert.equal(readReportedTimeline(db), 1);
+
+  joinTimelineSoon(db);
+  await tendStandby(db.context);
+  assert.equal(readReportedTimeline(db), 1);
+  await nextTurn();
+});
+
+test('no action waits for the timeline of a delayed standby', async context => {
+  const db = await startStandby(context);
+  db.setFacts({ isDelayed: true });
+  setPrimary(db, LATER_PRIMARY);
+  joinTimelineSoon(db);
+  await tendStandby(db.context);
+  assert.equal(readReportedTimeline(db), 1);
+  await nextTurn();
 });
 
 test('a standby keeps the stream of a primary that shuts down, but not that of one which lacks its commits', async context => {

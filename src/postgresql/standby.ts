@@ -14,6 +14,7 @@ import {
 } from '../core/replication/decision.ts';
 import { formatState, NO_SERVER, SCORES, WAL_STALLED } from '../core/replication/states.ts';
 import { readProcessFile } from '../system/process-table.ts';
+import { waitUntil } from '../system/wait-until.ts';
 import { beginRepair, withFailedRepair } from './background.ts';
 import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
@@ -47,6 +48,9 @@ import { publishConsumers, rememberArchiver, tendBacklog } from './wal-consumers
 
 /** A recovery that stays in one WAL file for this time cannot get the next one. */
 const STUCK_SECONDS = 120;
+
+/** The address of a new primary waits for the notifications of its standbys. */
+const JOIN_PATIENCE_MS = 500;
 
 interface Observation {
   readonly local: Report;
@@ -128,19 +132,41 @@ export function withReceivedWal({ instance }: Context, view: View, facts: Server
   return { ...view.local, position: { ...facts.position, lsn: facts.flushed } };
 }
 
-export function setSource(context: Context, primary: Report | undefined, facts?: ServerFacts): void {
+/** Returns whether the settings have changed. */
+export function setSource(context: Context, primary: Report | undefined, facts?: ServerFacts): boolean {
   const source = primary?.address;
   const slot = primary && chooseSlot(context, primary, facts);
   const wanted = source === undefined ? '' : formatSource(context.instance, source, context.node);
-  if (writeSettings(context, { source, slot }) || (facts?.source ?? wanted) !== wanted)
-    reloadServer(context.instance);
+  const hasChanged = writeSettings(context, { source, slot });
+  if (hasChanged || (facts?.source ?? wanted) !== wanted) reloadServer(context.instance);
+  return hasChanged;
+}
+
+/**
+ * A new primary commits to one disk until a standby reports its timeline. The server usually reaches that within 100 ms, and the next
+ * monitor would report it only after 3 s. Returns whether the server has just reached it.
+ */
+async function waitForTimeline(
+  { instance }: Context,
+  primary: Report | undefined,
+  facts: ServerFacts | undefined,
+): Promise<boolean> {
+  const wanted = primary?.position?.timeline.id;
+  if (wanted === undefined || facts === undefined) return false;
+  if (facts.isDelayed || facts.position.timeline.id === wanted) return false;
+
+  return waitUntil(() => {
+    const { isStreaming, position } = readServerFacts(instance);
+    return isStreaming && position.timeline.id === wanted;
+  }, JOIN_PATIENCE_MS);
 }
 
 /** Returns nothing while the server starts, or needs a repair or a restart. */
 export async function tendStandby(
   context: Context,
-  { mayRepair }: Occasion = {},
+  occasion: Occasion = {},
 ): Promise<Settlement | undefined> {
+  const { mayRepair } = occasion;
   const { instance, cluster, run } = context;
   const reading = await cluster.read();
   const { local, facts } = observeStandby(context, reading);
@@ -149,7 +175,11 @@ export async function tendStandby(
   const primary = course.kind === 'follow' ? course.primary : undefined;
   // A primary that shuts down still sends its last WAL.
   const keepsSource = course.kind === 'wait' && facts?.isStreaming;
-  if (['starting', 'standby'].includes(local.state) && !keepsSource) setSource(context, primary, facts);
+  const hasServer = ['starting', 'standby'].includes(local.state);
+  const hasNewSource = hasServer && !keepsSource && setSource(context, primary, facts);
+  // The second pass finds the timeline, so it does not wait again.
+  if (hasNewSource && (await waitForTimeline(context, primary, facts))) return tendStandby(context, occasion);
+
   const received = moveMark(
     context,
     withReceivedWal(context, { ...reading, local }, facts),
