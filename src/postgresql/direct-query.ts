@@ -142,7 +142,7 @@ function runStatements(login: Login, statements: readonly string[], deadline: nu
   }
 }
 
-/** Returns the output of `psql -At`, or nothing if psql must run the statements: so they must change nothing. Throws only at the timeout. */
+/** Returns the output of `psql -At`, or nothing if psql must run the statements: so they may run twice. Throws only at the timeout. */
 export function queryDirectly(
   login: Login,
   statements: readonly string[],

@@ -115,8 +115,18 @@ function isAwaitedAlone({ standbyNames, senders, checkpointer }: ServerFacts, st
   );
 }
 
+/**
+ * A sender releases the waiting commits only when its standby replies. If all clients wait, no WAL follows, and the next reply would
+ * come after up to 10 s. So this transaction writes a record. It does not wait for a disk.
+ */
+function provokeReply(instance: Instance): void {
+  readRows(instance, 'SET synchronous_commit = off;\nSELECT pg_current_xact_id()');
+}
+
 async function waitForStandby({ instance }: Context, standby: string, patienceMs: number): Promise<boolean> {
   if (!(await waitUntil(() => isAwaitedAlone(readServerFacts(instance), standby), patienceMs))) return false;
+  await attempt(() => provokeReply(instance));
+
   let goal: number | undefined;
   return waitUntil(() => {
     const facts = readServerFacts(instance);

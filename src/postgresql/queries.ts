@@ -199,7 +199,7 @@ const FACTS = `SELECT jsonb_build_object(
   'pageBytes', current_setting('wal_block_size')::int);
 IDENTIFY_SYSTEM;`;
 
-/** Runs statements that change nothing, with a semicolon and a newline between them. It usually starts no program. */
+/** Runs statements that can be repeated, with a semicolon and a newline between them. It usually starts no program. */
 export function readRows(instance: Instance, input: string, timeoutMs = QUERY_TIMEOUT_MS): string {
   const direct =
     process.geteuid?.() === instance.account.uid
