@@ -60,6 +60,10 @@ const STARTED_OUTSIDE = 'PostgreSQL was started outside of the cluster';
 const hasSuccessor = ({ peers, record }: Reading): boolean =>
   peers.some(({ node, hasRoom }) => node === record?.standby && hasRoom);
 
+/** A standby beside the successor, which can become the synchronous one of that. */
+const hasFurtherStandby = ({ peers, record }: Reading): boolean =>
+  peers.some(({ node, hasRoom, isDelayed }) => node !== record?.standby && hasRoom && !isDelayed);
+
 async function canFailOver({ cluster }: Context): Promise<boolean> {
   const reading = await cluster.read().catch(() => undefined);
   return reading !== undefined && hasSuccessor(reading);
@@ -173,7 +177,8 @@ async function launch(context: Context, { mayDefer = false } = {}): Promise<'def
     hasSuccessor(reading);
   // After work by hand, this copy can have confirmed commits that the successor lacks.
   const isOrdinary = !isManual && !hasSideFile(instance, 'outside-run');
-  if (mayDefer && delaysFailover && isOrdinary) {
+  // Without a further standby, the successor would commit to one disk for longer.
+  if (mayDefer && delaysFailover && isOrdinary && hasFurtherStandby(reading)) {
     run.update({ expectsServer: false });
     return 'deferred';
   }

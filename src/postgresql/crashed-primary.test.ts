@@ -15,13 +15,18 @@ import { stopServer } from './server.ts';
 const { start, monitor, promote } = ACTIONS;
 const STARTED = ['start as standby'];
 
-/** As after a boot. The standby b is in the record. */
+/** As after a boot. The standby b is in the record, and c is a further one. */
 function createCrashedPrimary(context: TestContext): FakeDatabase {
   const db = createCopy(context);
   db.write('control', `${db.read('control')}\nDatabase cluster state: in production`);
   db.write('side/mark', JSON.stringify(onFirstTimeline(200)));
   db.record += ' standby=b';
-  db.peers = [{ node: 'b', state: 'standby', position: onFirstTimeline(256), hasRoom: true }];
+  db.peers = ['b', 'c'].map(node => ({
+    node,
+    state: 'standby',
+    position: onFirstTimeline(256),
+    hasRoom: true,
+  }));
   return db;
 }
 
@@ -39,7 +44,9 @@ test('the start of a crashed primary with a successor reports its mark, and star
 
 for (const [title, change] of [
   ['the record has no standby', db => Object.assign(db, { record: 'system=7 generation=1 primary=a' })],
-  ['its standby is absent', db => Object.assign(db, { peers: [] })],
+  ['its standby is absent', db => Object.assign(db, { peers: db.peers.slice(1) })],
+  ['there is no further standby', db => Object.assign(db, { peers: db.peers.slice(0, 1) })],
+  ['the further standby is delayed', db => Object.assign(db.peers[1], { isDelayed: true })],
   ['its standby has a full disk', db => Object.assign(db.peers[0], { hasRoom: false })],
   ['it has run outside of the cluster', db => db.write('side/outside-run', '')],
 ] as const)

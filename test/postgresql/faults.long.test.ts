@@ -9,10 +9,13 @@ import { test } from 'node:test';
 import { prependDurably } from '../../src/agents/files.ts';
 import { OCF } from '../../src/core/model/operation-status.ts';
 import { readMark, writeSideFile } from '../../src/postgresql/data-folder.ts';
+import { spawnProgram } from '../../src/postgresql/programs.ts';
+import { PSQL } from '../../src/postgresql/queries.ts';
 import { RunFolder } from '../../src/postgresql/run-state.ts';
 import { findPostmaster, listServerProcesses, reloadServer } from '../../src/postgresql/server.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
 import { sendSignal } from '../../src/system/process-table.ts';
+import { waitUntil } from '../../src/system/wait-until.ts';
 import { awaitRows, createSite, type Host, type Hosts, insert, REQUIRES_POSTGRESQL } from './site.ts';
 
 /** A client that gives up keeps its place in the queue. */
@@ -105,8 +108,8 @@ test('the agent names the cause of a wrong rule or setting', REQUIRES_POSTGRESQL
 });
 
 test('a crashed primary leaves its restart to its first monitor', REQUIRES_POSTGRESQL, async context => {
-  const site = await createSite(context, ['a', 'b']);
-  const [a, b] = site.hosts as Hosts;
+  const site = await createSite(context, ['a', 'b', 'c']);
+  const [a, b, c] = site.hosts as Hosts;
 
   await context.test(
     'before the crash, each copy is at rest with the processes of the replication',
@@ -117,8 +120,9 @@ test('a crashed primary leaves its restart to its first monitor', REQUIRES_POSTG
       ] as const) {
         const onSettled = context.mock.fn();
         await host.run('monitor', { interval: '10000' }, onSettled);
-        const pids = [findPostmaster(host.instance).pid, Number(host.sql(`SELECT pid FROM ${view}`))];
-        assert.deepEqual(onSettled.mock.calls[0].arguments, [pids]);
+        const children = host.sql(`SELECT pid FROM ${view}`).split('\n').map(Number);
+        const pids = [findPostmaster(host.instance).pid, ...children];
+        assert.deepEqual(new Set(onSettled.mock.calls[0].arguments[0]), new Set(pids));
       }
     },
   );
@@ -150,10 +154,39 @@ test('a crashed primary leaves its restart to its first monitor', REQUIRES_POSTG
   });
 
   await context.test('it follows its promoted successor', async () => {
+    const successor = site.recorded === 'a b' ? b : c;
     await recover();
-    await b.perform('promote');
-    insert(b, 3);
+    await successor.perform('promote');
+    insert(successor, 3);
     await site.settle();
     await awaitRows(a, '1 2 3');
   });
 });
+
+test(
+  'the change of the standby releases a commit that no other follows',
+  REQUIRES_POSTGRESQL,
+  async context => {
+    // Nothing else makes a standby reply.
+    const site = await createSite(context, ['a', 'b', 'c'], created => {
+      created.settings = 'wal_receiver_status_interval = 1h\nwal_receiver_timeout = 0\nautovacuum = off';
+    });
+    const [a, b] = site.hosts as Hosts;
+    const writer = a.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'");
+    sendSignal(Number(writer), 'SIGSTOP');
+    await b.losePower();
+
+    const connection = `host=${a.folder} port=${a.port} dbname=postgres`;
+    const client = spawnProgram(a.instance, [...PSQL, connection, '-c', 'INSERT INTO t VALUES (1)'], {
+      stdio: 'ignore',
+    });
+    const isWaiting = () =>
+      a.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") === '1';
+    assert.ok(await waitUntil(isWaiting, 60_000));
+
+    await site.monitorUntil(() => site.recorded === 'a c');
+    const isReleased = await waitUntil(() => client.exitCode === 0, 10_000);
+    sendSignal(Number(writer), 'SIGCONT');
+    assert.ok(isReleased);
+  },
+);
