@@ -1,13 +1,16 @@
 /** Follows `docs/operating/upgrades.md` with a database of the release before, while a client writes. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { DATA } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
 import { expectUnnoticed, installUnnoticed } from './postgresql-upgrade.ts';
 import { buildReleasedPackage, PREVIOUS } from './releases.ts';
 
-const LENGTHEN_INTERVALS =
-  "crm configure filter 'sed -e s/interval=2s/interval=10s/ -e s/interval=3s/interval=11s/' postgresql-server";
+const CHANGELOG = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
+const [LENGTHEN_INTERVALS] =
+  /crm configure filter .* postgresql-server/.exec(CHANGELOG) ??
+  assert.fail('the changelog lacks the command');
 
 /** Commits wait for the paused standby, so the primary has WAL that its successor lacks. */
 async function losePrimary(site: DatabaseSite): Promise<void> {

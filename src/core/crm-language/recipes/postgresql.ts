@@ -53,7 +53,7 @@ export const SETUP: TerminalRecipe = {
   },
   text: `primitive {id}-server ocf:pacemaker:PostgreSQL params pgdata={pgdata} bindir={bindir} strict={strict} \\
   op start timeout=60s op stop timeout=120s op promote timeout=600s op demote timeout=180s op notify timeout=60s \\
-  op monitor interval=2s timeout=60s role=Promoted op monitor interval=3s timeout=60s role=Unpromoted
+  op monitor interval=10s timeout=60s role=Promoted op monitor interval=11s timeout=60s role=Unpromoted
 ${CLONE_WITH_ADDRESS}`,
 };
 
