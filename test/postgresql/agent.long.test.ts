@@ -262,6 +262,7 @@ test(
         await b.losePower();
         site.answer(a, { kind: 'cib', operation: 'delete', xpath: '//cluster_property_set' });
         await a.perform('start');
+        await site.monitorUntil(() => /unknown|lacks/.test(a.state));
         await assert.rejects(a.run('promote'), /unknown|lacks/);
         await b.perform('start');
         await site.monitorUntil(() => Number(b.score) > 0);
