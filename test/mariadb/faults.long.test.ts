@@ -1,24 +1,119 @@
+/** Daily work and faults with real servers, beside those of `rules.long.test.ts`. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { createSite, needsMariaDb } from './site.ts';
+import { appendFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
+import { createSite, isPending, needsMariaDb } from './site.ts';
 
-test('three copies follow two switchovers and a crash without a new copy', {
-  skip: needsMariaDb,
-}, async context => {
-  const site = await createSite(context, { count: 3 });
-  for (const choose of [() => site.standby, () => site.third]) {
-    const successor = choose();
-    await site.switchTo(successor);
-    assert.equal(site.primary, successor);
-    await successor.order(5);
+describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
+  test('three copies follow two switchovers and a crash without a new copy', async context => {
+    const site = await createSite(context, { count: 3 });
+    for (const choose of [() => site.standby, () => site.third]) {
+      const successor = choose();
+      await site.switchTo(successor);
+      assert.equal(site.primary, successor);
+      await successor.order(5);
+      await site.assertWhole();
+    }
+
+    const { primary, standby } = site;
+    await primary.order(5);
+    await primary.crash();
+    await primary.perform('start');
+    assert.equal(await site.elect(), standby);
+    await standby.order(5);
     await site.assertWhole();
-  }
+    assert.deepEqual(
+      site.hosts.map(({ copyCount }) => copyCount),
+      [0, 0, 0],
+    );
+  });
 
-  const { primary, standby } = site;
-  await primary.order(5);
-  await primary.crash();
-  await primary.perform('start');
-  assert.equal(await site.elect(), standby);
-  await standby.order(5);
-  await site.assertWhole();
+  test('a switchover waits for no long statement, and for no backup', async context => {
+    const site = await createSite(context);
+    for (const work of ['UPDATE shop.orders SET id = id + SLEEP(100)', 'BACKUP STAGE START; DO SLEEP(100)']) {
+      const { primary, standby } = site;
+      const ended = primary.query(work).catch(() => {});
+      await wait(300);
+
+      await site.switchTo(standby);
+      await ended;
+      await site.assertWhole();
+      assert.doesNotMatch(primary.log, /the server is killed/);
+    }
+  });
+
+  test('a stale copy is not promoted, and the lone primary returns', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    await standby.losePower();
+    await site.monitorUntil(() => site.standby === undefined);
+    await primary.order(5);
+    await primary.monitor();
+    await primary.losePower();
+
+    await standby.perform('start');
+    assert.equal(await site.elect(), undefined);
+    assert.equal(standby.state, `waiting: only ${primary.name} is known to have all commits`);
+
+    await primary.perform('start');
+    assert.equal(await site.elect(), primary);
+    await site.assertWhole();
+  });
+
+  test('with strict, commits wait for a standby, also for one that has received them before', async context => {
+    const site = await createSite(context, { count: 3, parameters: { strict: 'true' } });
+    const { primary, standby, third } = site;
+    await standby.losePower();
+
+    // The third copy receives them by the link that confirms nothing.
+    const orders = Promise.all([0, 200, 400, 600].map(delay => wait(delay).then(() => primary.order())));
+    await wait(1000);
+    await primary.monitor();
+    assert.equal(primary.state, 'primary: commits wait for a standby');
+    assert.ok(await isPending(orders));
+
+    await site.monitorUntil(() => site.standby === third);
+    await orders;
+    await site.assertWhole();
+  });
+
+  test('a server that hangs for a minute fails, and one that is made writable by hand fails at once', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    await standby.query('SET GLOBAL read_only = OFF');
+    assert.equal(await standby.monitor(), 1);
+    await standby.perform('stop');
+    await standby.perform('start');
+    await site.settle();
+
+    primary.freeze();
+    assert.equal(await primary.monitor(), 8);
+    assert.equal(primary.state, 'hindered: MariaDB does not answer');
+    primary.backdate('silentSince', 60);
+    assert.equal(await primary.monitor(), 9);
+    await primary.perform('demote');
+    await primary.perform('stop');
+
+    assert.equal(await site.elect(), standby);
+    await primary.perform('start');
+    await site.assertWhole();
+  });
+
+  test('a start fails with the cause if an option is wrong or would lose commits', async context => {
+    const site = await createSite(context);
+    const { standby } = site;
+    await standby.perform('stop');
+
+    appendFileSync(standby.parameters.config, 'no-such-option=1\n');
+    assert.equal(await standby.run('start'), 1);
+    assert.match(standby.log, /unknown variable 'no-such-option=1'/);
+
+    appendFileSync(standby.parameters.config, 'replicate-ignore-db=shop\n');
+    assert.equal(await standby.run('start'), 1);
+    assert.equal(
+      standby.exitReason,
+      'delete the option replicate_ignore_db of MariaDB: a replica would lack confirmed commits',
+    );
+  });
 });

@@ -13,7 +13,7 @@ import { createRecordWrite, findRecord } from '../../src/core/replication/record
 import { MARIADB_AGENT } from '../../src/databases/mariadb/agent/agent.ts';
 import { RunFolder } from '../../src/databases/mariadb/agent/context.ts';
 import { killServer } from '../../src/databases/mariadb/agent/server-process.ts';
-import { adoptData } from '../../src/databases/mariadb/data-folder.ts';
+import { adoptData, readStamp, writeStamp } from '../../src/databases/mariadb/data-folder.ts';
 import { findInstance } from '../../src/databases/mariadb/instance.ts';
 import { writeSideFile } from '../../src/databases/mariadb/side-files.ts';
 import { isInstalled } from '../../src/databases/programs.ts';
@@ -77,7 +77,7 @@ export class Host {
       config: join(folder, 'my.cnf'),
       datadir: join(folder, 'data'),
       socket: join(folder, 'socket'),
-      log: join(folder, 'log'),
+      log: join(folder, 'error.log'),
       user: USER,
       copy_port: String(copyPort),
     };
@@ -235,6 +235,20 @@ export class Host {
     this.isStarted = false;
   }
 
+  /** It stays connected, and gets no actions, until the returned function is called. */
+  freeze() {
+    this.signal('SIGSTOP');
+    this.isStarted = false;
+    return () => {
+      this.signal('SIGCONT');
+      this.isStarted = true;
+    };
+  }
+
+  get copyCount(): number {
+    return this.log.match(/the copy from \S+ is complete/g)?.length ?? 0;
+  }
+
   /** Lets a time of the agent lie further in the past. */
   backdate(key, seconds) {
     const value = this.runFolder.state[key];
@@ -318,7 +332,11 @@ export class Site extends AgentCluster<Host> {
 
   /** Runs the monitors of these hosts, none of which may fail. */
   async monitorUntil(condition, hosts = this.started) {
-    for (const end = Date.now() + 120_000; Date.now() < end; await wait(100)) {
+    for (
+      const end = Date.now() + Number(process.env.PATIENCE ?? 120_000);
+      Date.now() < end;
+      await wait(100)
+    ) {
       for (const host of hosts) {
         const status = await host.monitor();
         if (status !== 0 && status !== 8)
@@ -385,6 +403,8 @@ export async function createSite(context, { parameters = {}, ...setting } = {}) 
   const site = await createHosts(context, setting);
   const [first] = site.hosts;
   site.choose(first, adoptData(first.instance));
+  // All hosts have the same new installation, so they can do without the seconds of a real copy.
+  for (const { instance } of site.hosts) writeStamp(instance, readStamp(first.instance));
   for (const host of site.hosts) await host.perform('start');
   await site.monitorUntil(() => first.score > 0);
   await site.promote(first);
@@ -397,3 +417,6 @@ export async function createSite(context, { parameters = {}, ...setting } = {}) 
   await site.settle();
   return site;
 }
+
+/** Whether the promise is still open after that time. */
+export const isPending = (promise, ms = 1000) => Promise.race([promise.then(() => false), wait(ms, true)]);

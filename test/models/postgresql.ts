@@ -15,7 +15,6 @@ import {
   planPromotion,
   planReplication,
   type Report,
-  type Step,
   type View,
 } from '../../src/core/replication/decision.ts';
 import {
@@ -27,6 +26,15 @@ import {
 } from '../../src/core/replication/position.ts';
 import { type DatabaseRecord, formatRecord } from '../../src/core/replication/record.ts';
 import { rankStandbys } from '../../src/core/replication/standby-rank.ts';
+import {
+  encodeLeader,
+  encodeRecord,
+  GENERATION,
+  type Leader,
+  listSubsets,
+  withLeader,
+  withRecord,
+} from './election.ts';
 import { search } from './search.ts';
 
 export const RULES = {
@@ -60,15 +68,6 @@ interface Disk {
   readonly mark: string;
 }
 
-interface Leader {
-  readonly node: string;
-  readonly isPromoted: boolean;
-  readonly awaited: string | undefined;
-  readonly steps: readonly Step[];
-  /** Whether the record is still the one that the steps were planned with. */
-  readonly isCurrent: boolean;
-}
-
 interface Work {
   readonly node: string;
   readonly hasRecoverySignal: boolean;
@@ -96,8 +95,6 @@ interface State {
 type Moves = Generator<readonly [label: string, next: State | string]>;
 
 const SYSTEM = '1';
-/** Only the change of a generation matters, so each stored record has this one. A restored record has 0. */
-const GENERATION = 1;
 /** No promotion is at the byte 0. */
 const FIRST_LSN = 1;
 const positions = new Map<string, Position>();
@@ -122,8 +119,6 @@ function toPosition(log: string): Position {
 const listNodes = ({ disks }: State): readonly string[] => Object.keys(disks);
 const listOthers = (state: State, node: string) => listNodes(state).filter(other => other !== node);
 const getDisk = ({ disks }: State, node: string): Disk => disks[Number(node)] as Disk;
-const listSubsets = ([first, ...rest]: readonly string[]): string[][] =>
-  first === undefined ? [[]] : listSubsets(rest).flatMap(subset => [subset, [first, ...subset]]);
 const lacks = (log: string, commits: string): boolean => [...commits].some(commit => !log.includes(commit));
 const selectConfirmed = ({ confirmed }: State, log: string): string =>
   [...confirmed].filter(commit => log.includes(commit)).join('');
@@ -132,20 +127,6 @@ const withDisk = (state: State, node: string, change: Partial<Disk>): State => (
   ...state,
   disks: state.disks.with(Number(node), { ...getDisk(state, node), ...change }),
 });
-const withLeader = (state: State, change: Partial<Leader>): State => ({
-  ...state,
-  leader: state.leader && { ...state.leader, ...change },
-});
-
-function withRecord(state: State, record: DatabaseRecord): State {
-  if (state.record !== undefined && formatRecord(record) === formatRecord(state.record)) return state;
-  const isCurrent = state.leader?.steps.length === 0;
-  return withLeader(
-    { ...state, record: { ...record, generation: GENERATION }, late: undefined },
-    { isCurrent },
-  );
-}
-
 function append(state: State, node: string, entry: string, { hasArchive }: Bounds): State {
   const log = getDisk(state, node).log + entry;
   return {
@@ -459,22 +440,13 @@ function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
     yield* follow(state, node, getDisk(state, leader.node), rules);
 }
 
-const encodeRecord = (record: DatabaseRecord | undefined): string =>
-  record === undefined ? '' : `${record.generation}${record.primary}${record.standby ?? ''}`;
-
 function encode(state: State): string {
   const { disks, record, late, leader, confirmed, commits, promotions, isRestored, work } = state;
   let key = `${encodeRecord(record)},${encodeRecord(late)},${confirmed},${commits}${promotions}${+isRestored}`;
   for (const { log, mark } of disks) key += `,${log},${mark}`;
   key += `;${state.unarchived};${state.dropped};`;
   if (work !== undefined) key += `${work.node}${+work.hasRecoverySignal}${work.stage[0]}`;
-  if (leader === undefined) return key;
-  key += `,${leader.node}${+leader.isPromoted}${+leader.isCurrent}${leader.awaited ?? ''}`;
-  for (const step of leader.steps)
-    key +=
-      step.kind.slice(0, 2) +
-      (step.kind === 'write' ? encodeRecord(step.record) : 'standby' in step ? (step.standby ?? '') : '');
-  return key;
+  return key + encodeLeader(leader);
 }
 
 export function explore(

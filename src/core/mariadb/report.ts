@@ -1,5 +1,10 @@
 import type { Report as SharedReport, View as SharedView } from '../replication/decision.ts';
 
+export interface LogPlace {
+  readonly file: string;
+  readonly offset: number;
+}
+
 /**
  * The facts that each node publishes about its copy of MariaDB. Unlike for PostgreSQL, the position of a replica includes the
  * transactions in its relay log, as long as it can apply them.
@@ -9,6 +14,8 @@ export interface Report extends SharedReport {
   readonly sources?: readonly string[];
   /** The primary whose transactions this replica receives and applies. */
   readonly source?: string | undefined;
+  /** The place in the binary log of that primary up to which this replica has received and synced all. */
+  readonly receivedPlace?: LogPlace | undefined;
   /** The only replica that may connect to this primary with the account that confirms commits. */
   readonly invited?: string | undefined;
   /** This primary has a certificate. */

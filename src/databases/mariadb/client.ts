@@ -1,7 +1,7 @@
 /** A connection of the agent to its server, and the two ways in which it fails. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { type Connection, createConnection, SqlError } from 'mariadb';
+import type { Connection, SqlError } from 'mariadb';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import type { Instance } from './instance.ts';
 import { derivePassword } from './side-files.ts';
@@ -35,8 +35,8 @@ export const quote = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\
 
 function classify(error: unknown): Error {
   // The message of the library repeats the statement, which can have a password.
-  if (error instanceof SqlError)
-    return new Refusal(error.sqlMessage ?? 'the connection has failed', error.errno);
+  const { name, sqlMessage, errno } = error as SqlError;
+  if (name === 'SqlError') return new Refusal(sqlMessage ?? 'the connection has failed', errno);
 
   // The clients of a frozen server fill the queue of its socket.
   const isQueueFull = (error as NodeJS.ErrnoException).code === 'EAGAIN';
@@ -68,6 +68,8 @@ export class Client implements Disposable {
 
   static async open(instance: Instance, timeoutMs = ANSWER_MS): Promise<Client> {
     const password = derivePassword(instance, 'agent');
+    // The actions of a failover on the crashed node need no connection, and are sooner done without the library.
+    const { createConnection } = await import('mariadb');
     const socket = connect(instance.socket);
     const login = createConnection({
       // The library closes a socket only by `destroy`: see below.
@@ -101,6 +103,16 @@ export class Client implements Disposable {
   async forEachRow<Row>(statement: string, use: (row: Row) => void): Promise<void> {
     const rows = this.#connection.queryStream(statement).on('data', use);
     await awaitAnswer(once(rows, 'end'), 6 * ANSWER_MS);
+  }
+
+  /** For a command that the library lacks. Returns at the first answer, after which the connection is of no further use. */
+  async sendCommand(payload: Buffer): Promise<void> {
+    const header = Buffer.alloc(4);
+    header.writeUIntLE(payload.length, 0, 3);
+
+    this.#socket.removeAllListeners('data').write(Buffer.concat([header, payload]));
+    await awaitAnswer(once(this.#socket, 'data'), ANSWER_MS);
+    this.#socket.destroy();
   }
 
   /** The library's `destroy` would kill a running statement. For a waiting commit, that confirms its whole group (rule 9). */

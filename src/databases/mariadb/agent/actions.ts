@@ -182,6 +182,7 @@ async function demote(context: Context): Result {
 
 /** Withdraws the score, so that the recovery promotes another node. */
 async function fail(context: Context, result: number | Problem): Result {
+  context.run.delete('open');
   await attempt(() => publishStop(context));
   return result;
 }
@@ -230,6 +231,8 @@ async function monitor(context: Context): Result {
   }
 
   const error = await tend(context, { isMonitor: !isProbe });
+  // A failure that the cluster ignores must not end the notifications.
+  if (error === undefined && run.state?.isOpen) run.write('open', '');
   const failed = isPromoted(context) ? OCF.failedPromoted : OCF.unknownError;
   if (error instanceof StrayPrimary) return fail(context, [failed, error.message]);
   if (isHung(context)) return fail(context, [failed, `MariaDB has not answered for ${HANG_SECONDS} s`]);
@@ -283,10 +286,6 @@ async function notifyPrimary(context: Context, event: string): Promise<void> {
 async function notify(context: Context): Result {
   const { instance, run, readMeta } = context;
   const event = `${readMeta('notify_type')}-${readMeta('notify_operation')}`;
-
-  // The crashed primary has waited for this. The address does not wait for its recovery.
-  if (event === 'post-promote' && run.state?.deferredSince !== undefined)
-    await attempt(() => resume(context));
 
   // A failover waits for each notification, and must not wait for a server that hangs.
   const answers = isStartedByAgent(context) && run.state?.isOpen && run.state.silentSince === undefined;

@@ -63,8 +63,8 @@ interface RunState {
     | undefined;
 }
 
-/** `progress` has the `Progress` of the repair as JSON. */
-export class RunFolder extends StateFolder<RunState, 'progress'> {}
+/** `progress` has the `Progress` of the repair as JSON. Without the file `open`, the agent's script answers each notification by itself. */
+export class RunFolder extends StateFolder<RunState, 'progress' | 'open'> {}
 
 /** The surroundings of one action. */
 export interface Context {

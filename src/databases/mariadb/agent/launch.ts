@@ -1,11 +1,11 @@
 /** Decides when and how the server of a copy starts. */
 import { uptime } from 'node:os';
-import { holds, withoutEnd } from '../../../core/replication/position.ts';
+import { mayCutLog } from '../../../core/mariadb/recovery.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { Client } from '../client.ts';
 import { classifyData, isDiskFull, readStamp, writeStamp } from '../data-folder.ts';
 import { readSideFile } from '../side-files.ts';
-import { findPrimary, type Reading, readCluster } from './cluster.ts';
+import { type Reading, readCluster } from './cluster.ts';
 import type { Context } from './context.ts';
 import { log } from './log.ts';
 import { deleteInitFile, isStartedByAgent, startServer } from './server-process.ts';
@@ -19,19 +19,10 @@ export function hasSuccessor({ node }: Context, { record, peers }: Reading): boo
   return peers.some(peer => peer.node === successor && peer.state === 'standby' && peer.hasRoom);
 }
 
-/**
- * A crashed primary can have transactions that no replica has received. If its recovery cuts them, it needs no new copy. But that also
- * cuts confirmed ones, so a successor must have them and be running (rule 4). The server therefore waits for that promotion.
- */
+/** A crashed primary waits for the promotion of its successor, so that its recovery may cut. */
 function planRecovery(context: Context, reading: Reading, domain: number): 'cut' | 'wait' | 'keep' {
   const { instance, run } = context;
-  const primary = findPrimary(reading);
-  if (primary !== undefined) {
-    const isSuccessor =
-      primary.position.system === String(domain) &&
-      holds(withoutEnd(primary.position), readSideFile(instance, 'mark'));
-    return isSuccessor ? 'cut' : 'keep';
-  }
+  if (mayCutLog(reading, { domain, mark: readSideFile(instance, 'mark') })) return 'cut';
 
   const deferredSince = run.state?.deferredSince ?? uptime();
   run.update({ deferredSince });
@@ -78,5 +69,6 @@ export async function awaitOpening(context: Context, patienceMs: number): Promis
   if (stamp?.initialState !== undefined) writeStamp(instance, { ...stamp, initialState: undefined });
   deleteInitFile(context);
   run.update({ isOpen: true, isCutting: false });
+  run.write('open', '');
   return client;
 }

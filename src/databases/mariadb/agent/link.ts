@@ -12,6 +12,7 @@ import {
   toPosition,
 } from '../../../core/mariadb/gtid.ts';
 import { type Backlog, type Scan, scanEvent } from '../../../core/mariadb/relay-log.ts';
+import type { LogPlace } from '../../../core/mariadb/report.ts';
 import type { Position } from '../../../core/replication/position.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { type Client, quote, Refusal } from '../client.ts';
@@ -34,6 +35,7 @@ export interface Link {
   /** The primary has refused the position, or a transaction cannot be applied. */
   readonly failure: string | undefined;
   readonly lagSeconds: number;
+  readonly receivedPlace: LogPlace;
 }
 
 export interface ReplicaFacts {
@@ -85,6 +87,7 @@ function readLink(status: Status): Link {
     // The text of an error in a transaction can have the values of a row.
     failure: applyError ?? (isRefused ? 'the primary lacks the transactions after its position' : undefined),
     lagSeconds: Number(status.Seconds_Behind_Master ?? 0),
+    receivedPlace: { file: String(status.Master_Log_File), offset: Number(status.Read_Master_Log_Pos) },
   };
 }
 

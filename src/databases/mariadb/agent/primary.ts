@@ -70,9 +70,9 @@ async function performSteps(
     if (step.kind === 'wait-for') await announceStandby(context, client, reading, step.standby);
     if (step.kind !== 'catch-up') continue;
 
-    const hasCaughtUp =
-      choice.isReady && (await catchUp(context, client, { standby: step.standby, patienceMs }));
-    if (!hasCaughtUp) return false;
+    const standby = reading.peers.find(({ node }) => node === step.standby);
+    if (standby === undefined || !choice.isReady) return false;
+    if (!(await catchUp(context, client, { standby, patienceMs }))) return false;
   }
   return true;
 }

@@ -55,7 +55,10 @@ export async function observeReplica(
   // To the shared decisions, this is a recovery that makes no progress. Only a new copy ends that (rule 8).
   if (isStuck) local = { ...local, state: 'starting', isAtEnd: true };
   if (isGivenUp(context.instance)) local = { ...report, state: 'empty' };
-  return { local, facts, course: chooseCourse({ ...reading, local }) };
+  const course = chooseCourse({ ...reading, local });
+
+  // With a stray write in its position, a stuck standby would count as newer than its primary, and neither would be promoted.
+  return { local: isStuck ? { ...local, position: undefined } : local, facts, course };
 }
 
 /** Returns whether it has changed the link. */
@@ -156,7 +159,8 @@ export async function tendReplica(context: Context, client: Client, occasion: Oc
   const { course, facts } = observation;
   const primary = course.kind === 'follow' ? findPrimary(reading) : undefined;
   const source = findSource(facts, primary);
-  const report = moveMark(context, { ...observation.local, source }, primary?.mark);
+  const receivedPlace = source === undefined ? undefined : facts.link?.receivedPlace;
+  const report = moveMark(context, { ...observation.local, source, receivedPlace }, primary?.mark);
 
   if (course.kind === 'copy' || course.kind === 'rewind') {
     const reason =

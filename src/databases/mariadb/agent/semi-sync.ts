@@ -13,6 +13,7 @@ import {
   SELECT_ACCOUNTS,
 } from './accounts.ts';
 import type { Context } from './context.ts';
+import { confirmUpTo } from './late-confirmation.ts';
 import { commitProbe } from './probe-commit.ts';
 
 const PROBE_MS = 2000;
@@ -106,13 +107,18 @@ const confirmsAlone = (facts: PrimaryFacts, standby: string): boolean =>
 export async function catchUp(
   { instance }: Context,
   client: Client,
-  { standby, patienceMs }: { readonly standby: string; readonly patienceMs: number },
+  { standby, patienceMs }: { readonly standby: Report; readonly patienceMs: number },
 ): Promise<boolean> {
-  const isLinked = async (): Promise<boolean> => confirmsAlone(await readPrimaryFacts(client), standby);
+  const isLinked = async (): Promise<boolean> => confirmsAlone(await readPrimaryFacts(client), standby.node);
   if (!(await waitUntil(isLinked, patienceMs))) return false;
 
   // A server whose timeout a person has shortened can be enabled, and not wait.
-  if (!(await readPrimaryFacts(client)).isSemiSync) await client.query([RELEASE_COMMITS, HOLD_COMMITS]);
+  const { isSemiSync, hasWaitingCommits, position } = await readPrimaryFacts(client);
+  if (!isSemiSync) await client.query([RELEASE_COMMITS, HOLD_COMMITS]);
+
+  // A place from before this promotion can be in a binary log that a new copy has replaced.
+  const place = standby.position?.timeline.id === position.timeline.id ? standby.receivedPlace : undefined;
+  if (hasWaitingCommits && place?.file) await confirmUpTo(instance, place);
 
   try {
     // A commit that gets no confirmation keeps its connection. As the second one, that is never the agent's last free connection.
@@ -123,5 +129,5 @@ export async function catchUp(
   }
 
   const facts = await readPrimaryFacts(client);
-  return facts.isSemiSync && confirmsAlone(facts, standby);
+  return facts.isSemiSync && confirmsAlone(facts, standby.node);
 }

@@ -89,7 +89,7 @@ export async function chooseStandby(
     invitation: watchInvitation(context, reading, facts),
     setbacks: lastSetbacks,
   });
-  run.update({ setbacks, ...(fault !== undefined && { unlinked: undefined, waiting: undefined }) });
+  run.update({ setbacks, ...(fault !== undefined && { unlinked: undefined }) });
 
   const [first] = ready;
   if (first === undefined)
