@@ -46,12 +46,14 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     // Its agent does not run any more, so its server keeps the link that confirms.
     former.isStarted = false;
     await site.notify('pre-stop', { stop: former }, [primary]);
-    await site.monitorUntil(() => site.standby === third);
+    await third.monitor();
+    await primary.monitor();
     await wait(2000);
 
     const thaw = third.freeze();
     const outcome = primary.order();
-    assert.ok(await isPending(outcome, 2000));
+    assert.ok(await isPending(outcome, 2000), 'only the standby confirms');
+    assert.equal(site.standby, third);
 
     thaw();
     await outcome;
@@ -107,7 +109,7 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
 
     await standby.perform('start');
     assert.equal(await site.elect(), standby);
-    assert.deepEqual(await standby.listOrders(), site.confirmed);
+    assert.deepEqual(await standby.listOrders(), site.confirmed, 'lost orders');
     assert.equal(await standby.readValue('SELECT COUNT(*) FROM shop.notes'), 1);
   });
 
@@ -120,7 +122,7 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     await standby.query('STOP SLAVE');
 
     assert.equal(await site.elect(), standby);
-    assert.deepEqual(await standby.listOrders(), site.confirmed);
+    assert.deepEqual(await standby.listOrders(), site.confirmed, 'lost orders');
   });
 
   test('rule 4: a primary without a successor keeps all commits in its recovery', async context => {
@@ -132,7 +134,7 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     await primary.order(20);
     await primary.crash();
     await primary.perform('start');
-    assert.deepEqual(await primary.listOrders(), site.confirmed);
+    assert.deepEqual(await primary.listOrders(), site.confirmed, 'lost orders');
     assert.equal(await site.elect(), primary);
   });
 
@@ -167,8 +169,8 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     const before = { id: await standby.readValue('SELECT @@server_id'), lsn: standby.report.position.lsn };
     await site.promote(standby);
     const { timeline, lsn } = standby.report.position;
+    assert.deepEqual([timeline.begin, lsn], [before.lsn, before.lsn + 1], 'a timeline of its own');
     assert.notEqual(timeline.id, before.id);
-    assert.deepEqual([timeline.begin, lsn], [before.lsn, before.lsn + 1]);
 
     await standby.order(3);
     await site.assertWhole();
@@ -209,7 +211,11 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
 
     adoptData(standby.instance);
     await site.monitorUntil(() => standby.report.position !== undefined);
-    assert.equal(standby.state, `conflict: it has another database than ${primary.name}`);
+    assert.equal(
+      standby.state,
+      `conflict: it has another database than ${primary.name}`,
+      'the domain names the database',
+    );
 
     giveUpData(standby.instance);
     await primary.order(3);
@@ -258,7 +264,7 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     assert.equal(await standby.run('promote'), 1);
     assert.equal(await site.elect(), undefined);
     await primary.perform('start');
-    if (primary.score <= 0) await site.monitorUntil(() => primary.score > 0);
+    await site.monitorUntil(() => primary.score > 0);
     assert.equal(await site.elect(), primary);
     await site.assertWhole();
   });

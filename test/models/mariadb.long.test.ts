@@ -4,11 +4,12 @@ import { explore, RULES } from './mariadb.ts';
 
 /** `FULL_SWEEP=1` raises the bounds. */
 const MORE = process.env.FULL_SWEEP ? 1 : 0;
-const TWO = { nodes: 2, commits: 1 + MORE, promotions: 2 };
+const DETAILED = { nodes: 2, commits: 1, promotions: 1 + MORE, isDetailed: true };
+const TWO = { nodes: 2, commits: 2, promotions: 2 + MORE };
 const THREE = { nodes: 3, commits: 1, promotions: 1 + MORE };
 
 for (const fault of [undefined, 'new installation', 'stray write'])
-  for (const bounds of [TWO, THREE].map(size => ({ ...size, fault })))
+  for (const bounds of [DETAILED, TWO, THREE].map(size => ({ ...size, fault })))
     test(`MariaDB loses no confirmed commit: ${JSON.stringify(bounds)}`, context => {
       const { states, violation, trace } = explore(bounds);
       assert.equal(violation, undefined, `${violation}:\n${trace}`);

@@ -44,6 +44,8 @@ export interface Bounds {
   readonly nodes: number;
   readonly commits: number;
   readonly promotions: number;
+  /** Marks and unanswered writes multiply the states. With two nodes, they fit. */
+  readonly isDetailed?: boolean;
   /** It happens once, to any node but the primary. */
   readonly fault?: 'new installation' | 'stray write';
 }
@@ -303,6 +305,9 @@ function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
   if (leader.isPromoted) yield* serve(state, leader, rules, bounds);
 }
 
+const hasDetail = ({ late, disks }: State): boolean =>
+  late !== undefined || disks.some(({ mark }) => mark !== '');
+
 function encode({ disks, record, late, leader, confirmed, commits, promotions, hasFault }: State): string {
   let key = `${encodeRecord(record)},${encodeRecord(late)},${confirmed},${commits}${promotions}${+hasFault}`;
   for (const { log, relay, mark, needsRecovery } of disks)
@@ -326,5 +331,10 @@ export function explore(bounds: Bounds, rules: Rules = RULES, sought = /./): Ret
     promotions: 0,
     hasFault: false,
   };
-  return search(first, { listMoves: state => listMoves(state, rules, bounds), encode, sought });
+  const isInBounds = ([, next]) => bounds.isDetailed || typeof next === 'string' || !hasDetail(next);
+  return search(first, {
+    listMoves: state => listMoves(state, rules, bounds).filter(isInBounds),
+    encode,
+    sought,
+  });
 }

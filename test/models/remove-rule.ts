@@ -3,10 +3,9 @@
  * source file, and `also` a text of `replies.ts` that would hide its absence. A model that passes without a rule does not check that rule.
  */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { replaceInSource } from '../support/replace-in-source.ts';
 
 const RULES = {
   // The CIB of a minority can win by its version.
@@ -66,28 +65,12 @@ const RULES = {
 
 const CIB_MANAGER = join(import.meta.dirname, '../../src/core/daemons/cib-manager');
 
-/** The changed sources, by URL. */
-const sources = new Map<string, string>();
-
-/** Runs before the model loads, so that a file that was renamed fails like a text that was changed. */
-function replaceOnce(file: string, from: string, to: string): void {
+function locate(file: string): string {
   const paths = globSync(`**/${file}`, { cwd: CIB_MANAGER });
   assert.equal(paths.length, 1, `the CIB manager must have one file ${file}`);
-
-  const url = pathToFileURL(join(CIB_MANAGER, paths[0]));
-  const source = sources.get(url.href) ?? readFileSync(url, 'utf8');
-  const parts = source.split(from);
-  assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
-  sources.set(url.href, parts.join(to));
+  return join(CIB_MANAGER, paths[0]);
 }
 
 const { file, from, to, also } = RULES[process.env.REMOVED_RULE];
-replaceOnce(file, from, to);
-if (also !== undefined) replaceOnce('replies.ts', ...also);
-
-registerHooks({
-  load: (url, context, nextLoad) => {
-    const loaded = nextLoad(url, context);
-    return sources.has(url) ? { ...loaded, source: sources.get(url) } : loaded;
-  },
-});
+replaceInSource(locate(file), from, to);
+if (also !== undefined) replaceInSource(locate('replies.ts'), ...also);
