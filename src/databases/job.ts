@@ -14,7 +14,7 @@ import type { Starter } from '../agents/starter.ts';
 export type Step = 'inspect' | 'persist' | 'enrol' | 'mark' | 'stop' | 'lead' | 'follow' | 'replace';
 
 export interface Job {
-  readonly program: 'redis' | 'galera';
+  readonly program: 'redis' | 'galera' | 'mariadb';
   readonly step: Step;
   /** Those of the agent, if the resource exists already. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;

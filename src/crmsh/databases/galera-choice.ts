@@ -4,14 +4,13 @@ import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { isLocalOnly, listGaleraNodes } from '../../core/model/galera.ts';
 import type { GaleraFacts } from '../../databases/galera/steps.ts';
+import { describeMissingRoom, listPlaceObstacles, selectSocket } from './mariadb-hosts.ts';
 import type { Request } from './request.ts';
 import type { Choice, Server } from './servers.ts';
 
 export type MariaDb = Server<GaleraFacts>;
 
-const USUAL_SOCKET = /^(?:\/var)?\/run\/mysqld\/mysqld\.sock$/;
 const SETTINGS_FILE = '/etc/mysql/mariadb.conf.d/99-galera.cnf';
-const MEGABYTE = 2 ** 20;
 
 const joinNames = (servers: readonly MariaDb[], separator: string): string =>
   servers.map(({ name }) => name).join(separator);
@@ -73,31 +72,9 @@ function listTableObstacles({ name, unreplicatedTables: tables }: MariaDb): read
   return [`${name}: Galera would not replicate the writes to ${subject}; ${remedy}`];
 }
 
-/** The agent has one value for all nodes, and overrides MariaDB's own setting with it. */
-function listPlaceObstacles(server: MariaDb, first: MariaDb): readonly string[] {
-  return (['datadir', 'socket'] as const)
-    .filter(key =>
-      key === 'datadir' ? server.dataFolder !== first.dataFolder : server.socket !== first.socket,
-    )
-    .map(
-      key =>
-        `${server.name} and ${first.name} differ in the setting ${key} of MariaDB; give all nodes the same`,
-    );
-}
-
 function describeMissingPrimary(servers: readonly MariaDb[]): string {
   const example = `primary=NODE replace=${servers.length > 2 ? 'NODE,NODE' : 'NODE'}`;
   return `${joinNames(servers, ', ')} are not one Galera yet, and all servers become copies of the first one; add "${example}": the node whose databases count, and the others, whose data are moved aside`;
-}
-
-export function describeMissingRoom(
-  { name, dataFolder, freeBytes }: MariaDb,
-  source: MariaDb,
-): readonly string[] {
-  if (freeBytes >= source.dataBytes) return [];
-  return [
-    `${name}: ${dataFolder} has no room for the ${Math.ceil(source.dataBytes / MEGABYTE)} MB of ${source.name} beside the present data; free some space there`,
-  ];
 }
 
 function listDataObstacles(
@@ -148,7 +125,6 @@ export function chooseGalera(
   ];
 
   // The default of the agent need not be that of the server: new packages have /var/lib/mariadb.
-  const { dataFolder, socket } = source;
-  const values = { datadir: dataFolder, ...(!USUAL_SOCKET.test(socket) && { socket }) };
+  const values = { datadir: source.dataFolder, ...selectSocket(source) };
   return failWithAny(obstacles) ?? { leader: members.length > 1 ? undefined : source.name, values };
 }

@@ -17,7 +17,8 @@ import {
 } from '../../planning/procedures/databases/facts.ts';
 import { refuseSilences } from '../../planning/procedures/databases/prepare-servers.ts';
 import { done, stop } from '../../planning/procedures/decision.ts';
-import { describeMissingRoom, listSettingObstacles, type MariaDb } from './galera-choice.ts';
+import { listSettingObstacles, type MariaDb } from './galera-choice.ts';
+import { describeMissingRoom } from './mariadb-hosts.ts';
 import type { Request } from './request.ts';
 import { describeDependents } from './request-checks.ts';
 

@@ -11,12 +11,11 @@ import type { Session } from '../session/session.ts';
 import { configure, type Update } from './configure.ts';
 import { chooseGalera, listAddresses, type MariaDb } from './galera-choice.ts';
 import { addNodes, decideRepeat, describeRepeat, listRepeatObstacles } from './galera-repeat.ts';
+import { managesMariaDb } from './mariadb-hosts.ts';
 import { type DatabaseAccess, observeHosts, runDatabaseSteps } from './procedure.ts';
 import type { Host, Request } from './request.ts';
 import { createAccess, type DatabaseKind } from './servers.ts';
 import { watchStart } from './set-up.ts';
-
-const USUAL_FILE = /^\/etc\/(?:mysql\/)?my\.cnf$/;
 
 /** The agent takes each entry of the list as the name of a node, and waits for that node. */
 function selectHosts(
@@ -102,9 +101,7 @@ export const GALERA_KIND: DatabaseKind<GaleraFacts> = {
   program: 'MariaDB',
   agents: [{ provider: 'heartbeat', type: 'galera' }],
   recipe: GALERA,
-  managesServer: (type, { config }) =>
-    /^(?:galera|mariadb|mysqld?)(?:\.service)?$/.test(type) &&
-    (config === undefined || USUAL_FILE.test(config)),
+  managesServer: managesMariaDb,
   selectHosts,
   choose: chooseGalera,
   describeSteps: ({ name, otherFolders, hasAllowlist }, { leader }) => [

@@ -2,13 +2,11 @@
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { REDIS } from '../../core/crm-language/recipes/redis.ts';
-import { MINUS_INFINITY } from '../../core/model/score.ts';
 import { formatScript } from '../../core/redis/attributes.ts';
 import { formatMark } from '../../core/redis/mark.ts';
-import { findLocationScores } from '../../core/report/simulation/location-scores.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
 import { nameStore } from '../../databases/redis/store-name.ts';
-import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
+import { type DatabaseFacts, findPromotedNode } from '../../planning/procedures/databases/facts.ts';
 import {
   decideChangeOver,
   giveBackChangeOver,
@@ -16,7 +14,7 @@ import {
   isHeld,
   listChangeOverObstacles,
 } from '../../planning/procedures/databases/redis-change-over.ts';
-import { findPromotedNode, listUnenrolled } from '../../planning/procedures/databases/redis-servers.ts';
+import { listUnenrolled } from '../../planning/procedures/databases/redis-servers.ts';
 import {
   decideUpkeep,
   giveBackUpkeep,
@@ -30,7 +28,7 @@ import type { Session } from '../session/session.ts';
 import { observeHosts } from './procedure.ts';
 import { listAccessObstacles } from './redis-choice.ts';
 import type { Host, Request } from './request.ts';
-import { findChangedValue } from './request-checks.ts';
+import { findChangedValue, listExcludedNodes } from './request-checks.ts';
 import { createAccess, type DatabaseKind, runServerSteps, type Server } from './servers.ts';
 import { listHostObstacles, watchStart } from './set-up.ts';
 
@@ -58,11 +56,6 @@ function selectHosts(request: Request): readonly Host[] {
     host => isOnline(request, host) && (!excluded.includes(host.name) || isBanned(request, host.name)),
   );
 }
-
-const listExcludedNodes = ({ status, id }: Request): readonly string[] =>
-  findLocationScores(status).flatMap(({ resource, node, score, promotedOnly }) =>
-    resource === id && score === MINUS_INFINITY && !promotedOnly ? node.name : [],
-  );
 
 /** Returns the servers of the online nodes. Refuses if a host that would get the user of the agent could not serve the clients. */
 export async function surveyServers(

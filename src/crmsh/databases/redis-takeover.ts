@@ -1,12 +1,14 @@
 /** `crm script run redis-takeover`: a person chooses the keys that the agent refuses. They get a new name, so no other keys are overwritten. */
+
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { formatList } from '../../core/base/text.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { formatScript } from '../../core/redis/attributes.ts';
 import { listNodes } from '../../core/redis/record.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
+import { findPromotedNode } from '../../planning/procedures/databases/facts.ts';
 import { hasStockAgent } from '../../planning/procedures/databases/redis-change-over.ts';
-import { findPromotedNode, findStoreRecord } from '../../planning/procedures/databases/redis-servers.ts';
+import { findStoreRecord } from '../../planning/procedures/databases/redis-servers.ts';
 import type { Session } from '../session/session.ts';
 import { REDIS_KIND, recordLeader } from './redis.ts';
 import { describeConflict, describeUpkeep, keepUp, surveyServers, watchServers } from './redis-repeat.ts';

@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { nameCopyAttributes, parseState } from '../../core/cib/copy-attributes.ts';
 import { REDIS } from '../../core/crm-language/recipes/redis.ts';
-import { nodeName } from '../../core/model/names.ts';
 import { AGENT, STOCK_AGENT } from '../../core/redis/attributes.ts';
 import type { RedisFacts } from '../../databases/redis/steps.ts';
 import { nameStore } from '../../databases/redis/store-name.ts';
@@ -17,7 +16,7 @@ import type { Session } from '../session/session.ts';
 import { chooseRedis } from './redis-choice.ts';
 import { nameAddress, repeatRedis } from './redis-repeat.ts';
 import type { Request } from './request.ts';
-import type { DatabaseKind, Server } from './servers.ts';
+import { type DatabaseKind, deleteScores, type Server } from './servers.ts';
 
 type Redis = Server<RedisFacts>;
 
@@ -38,20 +37,12 @@ export async function recordLeader(
   return problem === undefined || failWith(`the record of the chosen primary is not confirmed (${problem})`);
 }
 
-/** A resource that was deleted without its stop has left its scores, with which the scheduler would try another node first. */
-async function recordFirstLeader(
+const recordFirstLeader = async (
   session: Session,
   request: Request,
   leader: string,
-): Promise<true | Failure> {
-  for (const node of request.status.nodes.filter(({ online }) => online)) {
-    const score = { name: nameCopyAttributes(request.server).score, node: nodeName(node.name) };
-    const deleted = await session.request({ kind: 'attribute', operation: 'delete', ...score });
-    if (!deleted.ok)
-      return failWith(`cannot delete the promotion score of ${node.name} (${deleted.message})`);
-  }
-  return recordLeader(session, request, leader);
-}
+): Promise<true | Failure> =>
+  (await deleteScores(session, request)) ?? recordLeader(session, request, leader);
 
 function describeSettings({ isAppendOnly, isEnrolled, file }: Redis): readonly string[] {
   return [

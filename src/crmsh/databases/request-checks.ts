@@ -4,6 +4,8 @@ import type { Starter } from '../../agents/starter.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { Template } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import { MINUS_INFINITY } from '../../core/model/score.ts';
+import { findLocationScores } from '../../core/report/simulation/location-scores.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import { readPairs } from '../hosts/run-jobs.ts';
 import type { Request } from './request.ts';
@@ -27,6 +29,12 @@ export function canStartService({ status }: Request, name: string): boolean {
   const node = status.nodeByName.get(name);
   return node?.online === true && !node.standby && !node.maintenance;
 }
+
+/** The nodes that a constraint keeps the clone away from. */
+export const listExcludedNodes = ({ status, id }: Request): readonly string[] =>
+  findLocationScores(status).flatMap(({ resource, node, score, promotedOnly }) =>
+    resource === id && score === MINUS_INFINITY && !promotedOnly ? node.name : [],
+  );
 
 export function findFirstRunProblem(request: Request, { ip }: Values): string | undefined {
   const { hosts, primary } = request;

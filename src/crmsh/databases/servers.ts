@@ -2,8 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { nameCopyAttributes } from '../../core/cib/copy-attributes.ts';
 import type { TerminalRecipe } from '../../core/crm-language/recipes/definition.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
+import { nodeName } from '../../core/model/names.ts';
 import type { Job, ServerFacts, Step } from '../../databases/job.ts';
 import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
 import type { Choice } from '../../planning/procedures/databases/prepare-servers.ts';
@@ -26,6 +28,14 @@ export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
   readonly selectHosts: (request: Request, values: Values) => readonly Host[] | Failure;
   /** Refuses unless the data of each host are served, or the user has given them up. It is repeated before each step, and must keep its leader. */
   readonly choose: (request: Request, servers: readonly Server<Facts>[], values: Values) => Choice | Failure;
+  /** The reasons to refuse the leader that need a server, and are too costly for each observation. */
+  readonly audit?: (
+    session: Session,
+    request: Request,
+    leader: Server<Facts>,
+  ) => Promise<Failure | undefined>;
+  /** How the user undoes a set-up that has ended before its resources exist. */
+  readonly describeWayBack?: (server: Server<Facts>) => string;
   /** The lines of the plan for one host, after the stop of its server. */
   readonly describeSteps: (server: Server<Facts>, choice: Choice) => readonly string[];
   /** A running leader must write its data to the disk in another form, before its stop. */
@@ -40,6 +50,8 @@ export interface DatabaseKind<Facts extends ServerFacts> extends Rivalry {
   readonly listStragglers?: (facts: DatabaseFacts<Server<Facts>>, primary: string) => readonly string[];
   /** The values of the jobs that change a host. */
   readonly createJobValues?: (facts: DatabaseFacts<Server<Facts>>) => Job['values'];
+  /** Replaces the wait for the start of all servers. */
+  readonly watch?: (session: Session, request: Request) => Promise<boolean>;
   /** The run on an existing service. `false` follows printed errors. */
   readonly repeat: (
     session: Session,
@@ -75,7 +87,7 @@ const runStep = <Target extends Host>(
   );
 
 /** A login script can print lines before the answer. */
-function parseAnswer(output: string): object | undefined {
+export function parseAnswer(output: string): object | undefined {
   try {
     return JSON.parse(output.slice(output.lastIndexOf('\n') + 1));
   } catch {
@@ -83,18 +95,17 @@ function parseAnswer(output: string): object | undefined {
   }
 }
 
-async function inspectServers<Facts extends ServerFacts>(
+export async function inspectServer<Facts extends ServerFacts>(
   session: Session,
-  subject: { readonly kind: DatabaseKind<Facts>; readonly request: Request },
-  hosts: readonly Host[],
-): Promise<readonly Server<Facts>[] | Failure> {
-  const outputs = await runStep(session, subject, hosts, () => 'inspect');
+  subject: { readonly kind: Kind; readonly request: Request },
+  host: Host,
+): Promise<Server<Facts> | Failure> {
+  const outputs = await runStep(session, subject, [host], () => 'inspect');
   if (isExpectedFailure(outputs)) return outputs;
 
-  const servers = hosts.map((host, i) => ({ ...(parseAnswer(outputs[i] ?? '') as Facts), ...host }));
+  const server = { ...(parseAnswer(outputs[0] ?? '') as Facts), ...host };
   // A missing answer must not look like a host without data.
-  const silent = servers.find(({ hasData }) => typeof hasData !== 'boolean');
-  return silent === undefined ? servers : failWith(`${silent.name} has not reported its data`);
+  return typeof server.hasData === 'boolean' ? server : failWith(`${host.name} has not reported its data`);
 }
 
 export function createAccess<Facts extends ServerFacts>(
@@ -103,10 +114,7 @@ export function createAccess<Facts extends ServerFacts>(
 ): DatabaseAccess<Server<Facts>, Step> {
   return {
     script: kind.name,
-    inspect: async (request, host) => {
-      const servers = await inspectServers(session, { kind, request }, [host]);
-      return isExpectedFailure(servers) ? servers : expectDefined(servers[0], 'the server of a host');
-    },
+    inspect: (request, host) => inspectServer<Facts>(session, { kind, request }, host),
     runStep: (facts, step, hosts) =>
       runStep(
         session,
@@ -125,3 +133,14 @@ export const runServerSteps = <Facts extends ServerFacts>(
   { kind, request }: { readonly kind: DatabaseKind<Facts>; readonly request: Request },
   procedure: DatabaseProcedure<Server<Facts>, Step>,
 ): Promise<boolean> => runDatabaseSteps(session, { access: createAccess(session, kind), request }, procedure);
+
+/** A resource that was deleted without its stop has left its scores, with which the scheduler would try another node first. */
+export async function deleteScores(session: Session, request: Request): Promise<Failure | undefined> {
+  for (const node of request.status.nodes.filter(({ online }) => online)) {
+    const score = { name: nameCopyAttributes(request.server).score, node: nodeName(node.name) };
+    const deleted = await session.request({ kind: 'attribute', operation: 'delete', ...score });
+    if (!deleted.ok)
+      return failWith(`cannot delete the promotion score of ${node.name} (${deleted.message})`);
+  }
+  return undefined;
+}

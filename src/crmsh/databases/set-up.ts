@@ -1,4 +1,4 @@
-/** `crm script run redis` and `crm script run galera`: the plan, and the goals for the decisions of `planning/procedures/databases`. */
+/** The scripts redis, galera and mariadb: the plan, and the goals for the decisions of `planning/procedures/databases`. */
 import { type Failure, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
@@ -99,12 +99,13 @@ function describePlan<Facts extends ServerFacts>(
 function prepareServers<Facts extends ServerFacts>(
   session: Session,
   setUp: SetUp<Facts>,
-  { leader, text }: Pick<PreparationGoal<Server<Facts>>, 'leader' | 'text'>,
+  { leader, text, wayBack }: Pick<PreparationGoal<Server<Facts>>, 'leader' | 'text' | 'wayBack'>,
 ): Promise<boolean> {
   const { kind, request, hosts } = setUp;
   const goal: PreparationGoal<Server<Facts>> = {
     program: kind.program,
     text,
+    wayBack,
     knownNodes: request.status.nodes.map(({ name }) => name),
     recordedNode: kind.recordLeader === undefined ? undefined : leader,
     leader,
@@ -155,6 +156,10 @@ async function createService<Facts extends ServerFacts>(
   const choice = refuseSilences(facts) ?? chooseLeader(setUp, facts);
   if (isExpectedFailure(choice)) return choice;
 
+  const leader = facts.servers.find(({ name }) => name === choice.leader);
+  const objection = leader && (await kind.audit?.(session, request, leader));
+  if (objection !== undefined) return objection;
+
   const derive: typeof kind.recipe.derive = (given, cluster) => {
     const derived = kind.recipe.derive?.(given, cluster) ?? { values: {} };
     return isExpectedFailure(derived) ? derived : { values: { ...derived.values, ...choice.values } };
@@ -170,9 +175,9 @@ async function createService<Facts extends ServerFacts>(
   session.write(`${first} starts first, with this configuration:\n${text}`);
   if (isPlan) return true;
 
-  return (
-    (await prepareServers(session, setUp, { leader: choice.leader, text })) && watchStart(session, setUp)
-  );
+  const wayBack = facts.servers.flatMap(server => kind.describeWayBack?.(server) ?? []);
+  if (!(await prepareServers(session, setUp, { leader: choice.leader, text, wayBack }))) return false;
+  return kind.watch?.(session, request) ?? watchStart(session, setUp);
 }
 
 async function runSetUp<Facts extends ServerFacts>(

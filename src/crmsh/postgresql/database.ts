@@ -1,13 +1,10 @@
 /** The database that a script is about: in the CIB, and on the hosts. */
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
-import { sectionOf } from '../../core/cib/sections.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
-import { nodeName } from '../../core/model/names.ts';
-import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
-import { createRecordWrite, type DatabaseRecord, findRecord } from '../../core/replication/record.ts';
-import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { AGENT } from '../../core/postgresql/attributes.ts';
+import { type DatabaseRecord, findRecord } from '../../core/replication/record.ts';
 import type { HostFacts } from '../../postgresql/setup-messages.ts';
+import { deleteReports, writeRecord } from '../databases/replicated.ts';
 import { type Host, type Request, readRequest } from '../databases/request.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
@@ -21,8 +18,6 @@ export interface Database extends Request {
   /** Otherwise the replaced data are deleted before their copy. */
   readonly keepsOld: boolean;
 }
-
-const getProperties = ({ cib }: ClusterStatus): XmlElement => sectionOf(cib, 'crm_config') ?? cib;
 
 export const listOnlineHosts = ({ hosts, status }: Database): readonly Host[] =>
   hosts.filter(({ name }) => status.nodeByName.get(name)?.online);
@@ -43,27 +38,12 @@ export const updateDatabase = (database: Database, request: Request): Database =
   record: findRecord(request.status, request.server),
 });
 
-/** Fails if the record has changed since it was read. */
-export async function recordPrimary(
+export const recordPrimary = (
   session: Session,
-  { status, server, record }: Database,
+  database: Database,
   { name, position }: Copy,
-): Promise<true | Failure> {
-  const next = {
-    system: position?.system ?? '',
-    generation: record?.generation ? record.generation + 1 : 0,
-    primary: name,
-  };
-  const reply = await session.requestUnjudged({
-    kind: 'cib',
-    ...createRecordWrite(getProperties(status), server, next),
-  });
-  const problem = reply.ok ? reply.provisional : reply.message;
-  return (
-    problem === undefined ||
-    failWith(`the new record of the primary is not confirmed; repeat the command (${problem})`)
-  );
-}
+): Promise<true | Failure> =>
+  writeRecord(session, database, { system: position?.system ?? '', primary: name });
 
 export const describeReplacement = ({ name, pgdata, side }: Copy, { keepsOld = true } = {}): string =>
   keepsOld
@@ -81,18 +61,10 @@ export async function giveUpCopies(
 ): Promise<true | Failure> {
   const changed = await runSetup(session, copies, () => ({ ...parameters, givesUp: 'data' }));
   if (isExpectedFailure(changed)) return changed;
-  // A node in standby runs no monitor, so the mark in its last report would prevent each promotion.
-  for (const { name: node } of copies.filter(({ role }) => role === 'stopped')) {
-    const name = nameAttributes(server).report;
-    const reply = await session.request({
-      kind: 'attribute',
-      operation: 'delete',
-      name,
-      node: nodeName(node),
-      private: true,
-    });
-    if (!reply.ok)
-      return failWith(`cannot delete the report of ${node}; repeat the command (${reply.message})`);
-  }
-  return true;
+  const stopped = copies.filter(({ role }) => role === 'stopped');
+  return deleteReports(
+    session,
+    server,
+    stopped.map(({ name }) => name),
+  );
 }

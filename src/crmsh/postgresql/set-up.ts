@@ -25,13 +25,8 @@ import { judgeUnloggedTables } from '../../planning/risks/unlogged-tables.ts';
 import { reportResult } from '../cib/client.ts';
 import { configure } from '../databases/configure.ts';
 import { type DatabaseProcedure, observeHosts, runDatabaseSteps } from '../databases/procedure.ts';
-import {
-  findChangedValue,
-  findFirstRunProblem,
-  listRivals,
-  type Rivalry,
-} from '../databases/request-checks.ts';
-import { readPairs } from '../hosts/run-jobs.ts';
+import { findSetUpProblem } from '../databases/replicated.ts';
+import { listRivals, type Rivalry } from '../databases/request-checks.ts';
 import type { Session } from '../session/session.ts';
 import { describeFork } from './audits.ts';
 import { type Copy, type Database, describeReplacement, updateDatabase, type Values } from './database.ts';
@@ -40,25 +35,8 @@ import { createCopyAccess, inspectCopy } from './set-up-jobs.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
 import { watchCopies } from './watch-copies.ts';
 
-function findRequestProblem(database: Database, values: Values): string | undefined {
-  const { id, parameters, primary, status } = database;
-  if (!status.options.fencingEnabled || !status.options.haveFencing)
-    return 'a failover of PostgreSQL needs fencing: configure that first';
-
-  if (parameters !== undefined) {
-    const address = status.resourceById.get(`${id}-address`);
-    const present: Values = { strict: 'false', ...parameters, ...(address && readPairs(address.xml)) };
-    const keys = ['ip', 'cidr_netmask', 'strict', 'pgdata', 'bindir'];
-    return findChangedValue(database, SETUP, { given: values, present, keys });
-  }
-
-  const missing = [
-    ...(values.ip === undefined ? ['ip (IP address for the clients)'] : []),
-    ...(primary === undefined ? ['primary (node that has the data)'] : []),
-  ];
-  if (missing.length > 0) return `postgresql needs values for: ${missing.join(', ')}`;
-  return findFirstRunProblem(database, values);
-}
+const findRequestProblem = (database: Database, values: Values): string | undefined =>
+  findSetUpProblem(database, { script: 'postgresql', program: 'PostgreSQL', recipe: SETUP }, values);
 
 const createRivalry = ({ pgdata }: Copy): Rivalry => ({
   program: 'PostgreSQL',

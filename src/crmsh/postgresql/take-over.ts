@@ -3,6 +3,7 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { findRestoredNode, formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
 import { holds } from '../../core/replication/position.ts';
 import { listRecordedNodes } from '../../core/replication/record.ts';
+import { askForConsent, listFailedStarts } from '../databases/replicated.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { warnOfArchive } from './audits.ts';
@@ -16,7 +17,7 @@ import {
   recordPrimary,
 } from './database.ts';
 import { listTakeoverObstacles } from './obstacles.ts';
-import { listFailedStarts, watchCopies } from './watch-copies.ts';
+import { watchCopies } from './watch-copies.ts';
 
 /** No standby reads the archive. It can be away at this moment, so a search there would prove nothing. */
 function describeReplay(id: string, { name, pgdata, audit, isManual }: Copy): readonly string[] {
@@ -59,13 +60,6 @@ function describeLoss({ record }: Database, target: Copy, copies: readonly Copy[
   const absent = recorded.filter(node => !copies.some(copy => copy.name === node));
   const holders = [...ahead.map(copy => copy.name), ...absent];
   return holders.length > 0 ? describe(holders) : undefined;
-}
-
-async function askForConsent(session: Session, loss: string | undefined): Promise<Failure | undefined> {
-  const [question, effect] =
-    loss === undefined ? ['Continue', 'confirms the plan'] : ['Accept that loss', 'accepts the loss'];
-  if (await session.confirm(question)) return undefined;
-  return failWith(`nothing was changed; "crm --yes" ${effect}`);
 }
 
 /** A copy that cannot start is often the reason for the takeover. */

@@ -4,12 +4,12 @@ import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { parseState } from '../../core/cib/copy-attributes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
-import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
 import { nameAttributes } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { readCopyState } from '../../core/replication/states.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
+import { clearFailedStarts } from '../databases/replicated.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import type { Copy, Database } from './database.ts';
@@ -127,28 +127,6 @@ function judgeProgress(session: Session, checks: Checks, states: States): true |
   if (failure === undefined)
     session.writeLine('The standbys continue to catch up: see "crm cluster health".');
   return failure ?? true;
-}
-
-export const listFailedStarts = ({ status, server }: Database): readonly string[] =>
-  status.failures
-    .filter(
-      ({ resource, record }) => stripInstanceNumber(resource) === server && record.operation === 'start',
-    )
-    .map(({ node }) => node.name);
-
-/** Only a started instance makes its copy. A start that has failed on the old data would delay that until an attempt, or for ever. */
-async function clearFailedStarts(session: Session, database: Database): Promise<void> {
-  const { server, replaced } = database;
-  for (const node of listFailedStarts(database).filter(name => replaced.includes(name))) {
-    const reply = await session.request({
-      kind: 'controller',
-      operation: 'refresh',
-      failuresOnly: true,
-      resource: resourceId(server),
-      node: nodeName(node),
-    });
-    if (!reply.ok) session.warn(`run "crm resource cleanup ${server} ${node}" (${reply.message})`);
-  }
 }
 
 async function watch(

@@ -1,11 +1,12 @@
 /** The files of one MariaDB. All questions are answered without a server. */
-import { chownSync, existsSync, globSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { deleteDurably, listFolder, readText } from '../../agents/files.ts';
+import type { Options } from '../../core/mariadb/server-options.ts';
 import { isInFolder } from '../../core/model/data-folders.ts';
-import { parseGaleraUuid, SYSTEM_DATABASES } from '../../core/model/galera.ts';
+import { parseGaleraUuid } from '../../core/model/galera.ts';
 import { keepAside, locateKeptData } from '../kept-data.ts';
-import type { Options } from './settings.ts';
+import { hasDatabase, listTableFiles } from '../mariadb-common/data-files.ts';
 
 /** From `grastate.dat`, by which the agent chooses the first server. */
 export interface GaleraState {
@@ -60,17 +61,8 @@ export const hasData = ({ dataFolder, engineFolders }: Folders): boolean =>
     listEntries(folder).some(name => !engineFolders.some(other => isInFolder(other, join(folder, name)))),
   );
 
-/** A new or a half-copied folder has files of InnoDB, but no system tables. */
-export const hasDatabase = (dataFolder: string): boolean => existsSync(join(dataFolder, 'mysql'));
-
 export const hasAllowlistTable = (dataFolder: string): boolean =>
   existsSync(join(dataFolder, 'mysql/wsrep_allowlist.frm'));
-
-/** The paths are relative to the data folder. */
-const listTableFiles = (dataFolder: string, ending: string): readonly string[] =>
-  globSync(`*/*.${ending}`, { cwd: dataFolder }).filter(path => !SYSTEM_DATABASES.includes(dirname(path)));
-
-export const hasOwnTables = (dataFolder: string): boolean => listTableFiles(dataFolder, 'frm').length > 0;
 
 /** As `DATABASE.TABLE`. Each table of these engines has one such file. */
 export function listUnreplicatedTables(dataFolder: string, options: Options): readonly string[] {

@@ -1,27 +1,30 @@
 /** The programs of MariaDB on this host. `steps.ts` has the decisions, and its tests replace this file. */
 import { chmodSync, chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Account, findAccount } from '../../agents/account.ts';
-import { readText } from '../../agents/files.ts';
+import { findAccount } from '../../agents/account.ts';
 import type { Starter } from '../../agents/starter.ts';
-import { disableUnits, listNamedStarters } from '../../agents/systemd.ts';
+import type { Options } from '../../core/mariadb/server-options.ts';
 import { MYSQL_DATA_FOLDER } from '../../core/model/data-folders.ts';
 import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
 import { getLastLines } from '../../system/last-lines.ts';
 import { readProcessFile } from '../../system/process-table.ts';
 import type { Job } from '../job.ts';
 import {
-  isInstalled,
-  listServerProcesses,
-  requireInstallation,
-  run,
-  runChecked,
-  stopServerProcesses,
-  withTrialServer,
-} from '../programs.ts';
+  findAdministrator,
+  findMainFile,
+  listClientWords,
+  listErrors,
+  listStarters,
+  PROCESS,
+  QUERY_MS,
+  readVariables,
+  type Server,
+  stopServer,
+  withPrivateServer,
+} from '../mariadb-common/installation.ts';
+import { isInstalled, listServerProcesses, requireInstallation, run, runChecked } from '../programs.ts';
 import { LOGIN_FILES } from './access.ts';
 import { type Folders, locateFolders } from './data.ts';
-import { COPY_ACCOUNT, type Options, parseVariables } from './settings.ts';
 
 export interface Installation extends Folders {
   /** The file of options that includes the others. */
@@ -49,63 +52,11 @@ export interface Installation extends Folders {
   readonly findSourceAddress: (address: string) => string | undefined;
 }
 
-interface Server {
-  readonly account: Account;
-  /** The first arguments of `mysqld`: the agent starts the server with them. */
-  readonly words: readonly string[];
-}
-
-const PROCESS = /^(?:mariadbd|mysqld)$/;
-const PROGRAMS = ['mysqld', 'mysqld_safe', 'mysql', 'mysqladmin', 'my_print_defaults'];
-const UNITS = [
-  'mariadb.socket',
-  'mariadb-extra.socket',
-  'mariadb.service',
-  'mysql.service',
-  'mysqld.service',
-];
-const MAIN_FILES = ['/etc/mysql/my.cnf', '/etc/my.cnf'] as const;
+const NAMES = { server: 'mysqld', client: 'mysql', admin: 'mysqladmin' };
+const PROGRAMS = [NAMES.server, 'mysqld_safe', NAMES.client, NAMES.admin, 'my_print_defaults'];
 /** The agent creates its log there, but Debian's MariaDB has no such folder. */
 const LOG_FOLDER = '/var/log/mysql';
-const QUERY_MS = 30_000;
-
-const listErrors = (log: string): string => (log.match(/\[?ERROR\b.*/g) ?? []).slice(0, 2).join('; ');
-
 const formatStatements = (statements: readonly string[]): string => `${statements.join(';\n')};\n`;
-
-/** No client reaches this server, and it changes no data by itself. `prepare` returns further arguments. */
-function withPrivateServer(
-  { account, words }: Server,
-  prepare: (folder: string) => readonly string[],
-  use: (socket: string, readLog: () => string) => void,
-): Promise<void> {
-  const readLog = (folder: string): string => readText(join(folder, 'log.err')) ?? '';
-  return withTrialServer(
-    {
-      account,
-      listWords: folder => [
-        'mysqld',
-        ...words,
-        ...['--skip-networking', '--skip-slave-start', '--event-scheduler=OFF'],
-        `--socket=${join(folder, 'socket')}`,
-        `--pid-file=${join(folder, 'pid')}`,
-        `--log-error=${join(folder, 'log.err')}`,
-        ...prepare(folder),
-      ],
-      isReady: folder =>
-        run('mysqladmin', ['--no-defaults', `--socket=${join(folder, 'socket')}`, 'ping']).status === 0,
-      stopSignal: 'SIGTERM',
-      explainFailure: (output, folder) => `MariaDB does not start: ${listErrors(output + readLog(folder))}`,
-    },
-    folder => use(join(folder, 'socket'), () => readLog(folder)),
-  );
-}
-
-const listClientWords = (socket: string, user: string): readonly string[] => [
-  '--no-defaults',
-  `--socket=${socket}`,
-  `--user=${user}`,
-];
 
 function requireLogins(socket: string, users: readonly string[]): void {
   for (const user of users) {
@@ -142,21 +93,6 @@ function changeStoppedServer(
   });
 }
 
-/** Returns a client with all rights. A password for root leaves the account `mysql` of the installation, and the files of root. */
-function findAdministrator(socket: string, account: Account) {
-  const logins = [
-    { words: listClientWords(socket, 'root') },
-    { words: listClientWords(socket, COPY_ACCOUNT), account },
-    { words: [`--socket=${socket}`], variables: { HOME: '/root' } },
-    { words: ['--defaults-file=/etc/mysql/debian.cnf', `--socket=${socket}`] },
-  ];
-  const clients = logins.map(({ words, ...options }) => (statements: string) => {
-    const allWords = [...words, '--batch', '--skip-column-names', `--execute=${statements}`];
-    return run('mysql', allWords, { ...options, timeoutMs: QUERY_MS });
-  });
-  return clients.find(execute => /^GRANT ALL .* ON \*\.\* .*WITH GRANT/m.test(execute('SHOW GRANTS').stdout));
-}
-
 function findServer(dataFolder: string): ReturnType<Installation['findServer']> {
   const processes = listServerProcesses(PROCESS, dataFolder);
   if (processes.length === 0) return undefined;
@@ -167,17 +103,15 @@ function findServer(dataFolder: string): ReturnType<Installation['findServer']> 
 /** `parameters` are those of an existing resource. They override the options. */
 export function findInstallation(parameters: Job['parameters']): Installation {
   const account = requireInstallation('mysql', PROGRAMS, 'install the package mariadb-server');
-  const mainFile = parameters?.config ?? MAIN_FILES.find(existsSync) ?? MAIN_FILES[0];
+  const mainFile = parameters?.config ?? findMainFile();
   const selectFile = `--defaults-file=${mainFile}`;
   const overrides = [
     ...(parameters ? [`--datadir=${parameters.datadir ?? MYSQL_DATA_FOLDER}`] : []),
     ...(parameters?.socket ? [`--socket=${parameters.socket}`] : []),
   ];
-  const server = { account, words: [selectFile, ...overrides] };
+  const server = { account, programs: NAMES, words: [selectFile, ...overrides] };
 
-  const variables = parseVariables(
-    runChecked('mysqld', [...server.words, '--verbose', '--help'], { account }),
-  );
+  const variables = readVariables(server);
   const folders = locateFolders(variables);
   const { socket = '' } = variables;
 
@@ -189,11 +123,8 @@ export function findInstallation(parameters: Job['parameters']): Installation {
     printOptions: () => runChecked('my_print_defaults', [selectFile, '--mysqld'], { account }),
     isInstalled,
     findServer: () => findServer(folders.dataFolder),
-    listStarters: () => listNamedStarters(UNITS),
-    stopServer: () => {
-      disableUnits(listNamedStarters(UNITS).map(({ name }) => name));
-      return stopServerProcesses(PROCESS, folders.dataFolder);
-    },
+    listStarters,
+    stopServer: () => stopServer(folders.dataFolder),
     createLogFolder: () => {
       if (mkdirSync(LOG_FOLDER, { recursive: true }) !== undefined)
         chownSync(LOG_FOLDER, account.uid, account.gid);
@@ -205,11 +136,11 @@ export function findInstallation(parameters: Job['parameters']): Installation {
         () => {},
       ),
     countMembers: () => {
-      const answer = findAdministrator(socket, account)?.("SHOW STATUS LIKE 'wsrep_cluster_size'");
+      const answer = findAdministrator(server, socket)?.("SHOW STATUS LIKE 'wsrep_cluster_size'");
       return answer?.status === 0 ? Number(answer.stdout.split('\t')[1]) : undefined;
     },
     changeRunningServer: (statements, users) => {
-      const answer = findAdministrator(socket, account)?.(formatStatements(statements));
+      const answer = findAdministrator(server, socket)?.(formatStatements(statements));
       if (answer === undefined) throw new Error('root cannot log in to MariaDB');
       if (answer.status !== 0)
         throw new Error(`MariaDB has refused a statement: ${listErrors(answer.stderr)}`);

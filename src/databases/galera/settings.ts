@@ -1,9 +1,7 @@
-/** Reads the options of MariaDB from the outputs of its programs, and decides on the file of options that the set-up owns. */
+/** Decides on the file of options that the set-up owns. */
+import type { Options } from '../../core/mariadb/server-options.ts';
 import { splitAllowlist } from '../../core/model/galera.ts';
-
-/** By their names with underscores. */
-export type Options = Readonly<Record<string, string | undefined>>;
-type Option = readonly [name: string, value: string];
+import { parseOptions } from '../mariadb-common/options.ts';
 
 /** The other options stay on the host, because they can have passwords. */
 const REPORTED_OPTION =
@@ -15,40 +13,8 @@ export const OWN_FILE = 'zz-pacemaker.cnf';
 /** `mariadb-backup` runs as this account of the host, so it needs no password. */
 export const COPY_ACCOUNT = 'mysql';
 
-const toName = (name: string): string => name.replaceAll('-', '_');
-
-/** Reads the output of `my_print_defaults`, and the file of the set-up. */
-const parseOptions = (text: string): readonly Option[] =>
-  [...text.matchAll(/^(?:--)?(?:loose[-_])?([\w-]+)(?:=(.*))?$/gm)].map(([, name = '', value = 'ON']) => [
-    toName(name),
-    value,
-  ]);
-
-/** The options of the administrator: those that MariaDB has printed, without those of the set-up's file. */
-export function readOptions({ printed, ownText }: Readonly<Record<'printed' | 'ownText', string>>): Options {
-  const options = [...parseOptions(printed)];
-  for (const [ownName, ownValue] of parseOptions(ownText)) {
-    const index = options.findLastIndex(([name, value]) => name === ownName && value === ownValue);
-    if (index >= 0) options.splice(index, 1);
-  }
-  return Object.fromEntries(options);
-}
-
 export const selectReportedOptions = (options: Options): Options =>
   Object.fromEntries(Object.entries(options).filter(([name]) => REPORTED_OPTION.test(name)));
-
-/** The table at the end of `mysqld --verbose --help`. Unlike the files, it also has the defaults of this build. */
-export function parseVariables(help: string): Options {
-  const table = help.split(/^-{10,} -{10,}$/m)[1] ?? '';
-  const rows = [...table.matchAll(/^([a-z][\w-]*)(?: +(.*))?$/gm)];
-  return Object.fromEntries(
-    rows.map(([, name = '', value = '']) => [toName(name), value === '(No default value)' ? '' : value]),
-  );
-}
-
-/** Without `!includedir`, the result is nothing. */
-export const findIncludedFolder = (mainText: string): string | undefined =>
-  [...mainText.matchAll(/^\s*!includedir\s+(\S+)/gm)].at(-1)?.[1];
 
 /** The default is rsync, during which the donor accepts no write. A method of the administrator stays: it can have certificates. */
 export const setsCopyMethod = (options: Options): boolean => options.wsrep_sst_method === undefined;

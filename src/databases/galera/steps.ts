@@ -3,18 +3,18 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { measureDisk, readText, writeDurably } from '../../agents/files.ts';
 import { expectDefined } from '../../core/base/assert.ts';
+import type { Options } from '../../core/mariadb/server-options.ts';
 import { AGENT_ACCOUNT } from '../../core/model/galera.ts';
 import type { Job, ServerFacts, Step } from '../job.ts';
 import { locateKeptData } from '../kept-data.ts';
-import { run } from '../programs.ts';
+import { hasDatabase, hasOwnTables, measureData } from '../mariadb-common/data-files.ts';
+import { findIncludedFolder, readOptions } from '../mariadb-common/options.ts';
 import { addLogin, listAccessStatements, SET_COPY_LOGIN } from './access.ts';
 import {
   deleteState,
   type GaleraState,
   hasAllowlistTable,
   hasData,
-  hasDatabase,
-  hasOwnTables,
   listTopFolders,
   listUnreplicatedTables,
   moveDataAside,
@@ -24,12 +24,9 @@ import { findInstallation, type Installation } from './installation.ts';
 import {
   COPY_ACCOUNT,
   completeAllowlist,
-  findIncludedFolder,
   findLastAllowlist,
   formatOwnFile,
-  type Options,
   OWN_FILE,
-  readOptions,
   selectReportedOptions,
   setsCopyLogin,
   setsCopyMethod,
@@ -83,12 +80,7 @@ interface Server extends Installation {
 }
 
 function readServer(installation: Installation): Server {
-  const { mainFile } = installation;
-  const folder = findIncludedFolder(readText(mainFile) ?? '');
-  if (folder === undefined)
-    throw new Error(`${mainFile} includes no folder for the settings of the cluster; add a line !includedir`);
-
-  const ownFile = join(folder, OWN_FILE);
+  const ownFile = join(findIncludedFolder(installation.mainFile), OWN_FILE);
   const options = readOptions({ printed: installation.printOptions(), ownText: readText(ownFile) ?? '' });
   return { ...installation, ownFile, options };
 }
@@ -115,10 +107,6 @@ function readAddresses(
   const targets = [...Object.values(nodeAddresses).flat(), ...(ownName ? resolveName(ownName) : [])];
   return { nodeAddresses, sourceAddresses: [...new Set(targets.flatMap(ip => findSourceAddress(ip) ?? []))] };
 }
-
-/** `du` also prints the sum if a running server deletes a file meanwhile. */
-const measureData = (dataFolder: string): number =>
-  Number.parseInt(run('du', ['-sk', dataFolder]).stdout, 10) * 1024;
 
 function inspect(server: Server, { nodes = [] }: GaleraJob): GaleraFacts {
   const { options, variables, dataFolder } = server;

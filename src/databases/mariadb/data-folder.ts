@@ -14,7 +14,7 @@ import {
   writeDurably,
 } from '../../agents/files.ts';
 import { formatGtids } from '../../core/mariadb/gtid.ts';
-import { hasOwnTables } from '../galera/data.ts';
+import { hasOwnTables } from '../mariadb-common/data-files.ts';
 import type { Instance } from './instance.ts';
 import { deleteSideFile, readSideFile } from './side-files.ts';
 
@@ -30,7 +30,7 @@ export interface Stamp {
 
 export const STAMP_FILE = 'pacemaker-copy.json';
 /** A person has given these data up. */
-const REPLACE_FILE = 'pacemaker-replace';
+export const REPLACE_FILE = 'pacemaker-replace';
 /** A primary has run beside these foreign data. */
 const BYPASSED_FILE = 'pacemaker-bypassed';
 /** A new copy arrives here: the data folder can be a mount point. */
@@ -85,8 +85,7 @@ export const isDiskFull = ({ data }: Instance): boolean =>
   existsSync(data) && measureDisk(data).free < FULL_DISK_BYTES;
 
 /** Makes the data of a stopped server the first copy of a new database. Returns its domain, which is the `system` of the record. */
-export function adoptData(instance: Instance): number {
-  const domain = drawId();
+export function adoptData(instance: Instance, domain = drawId()): number {
   deleteSideFile(instance, 'exchange');
   deleteSideFile(instance, 'mark');
   for (const name of [REPLACE_FILE, BYPASSED_FILE]) deleteDurably(join(instance.data, name));

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { listIdentityOptions } from '../../agents/account.ts';
 import type { Options } from '../../core/mariadb/server-options.ts';
 import { getLastLines } from '../../system/last-lines.ts';
-import { readOptions } from '../galera/settings.ts';
+import { readOptions } from '../mariadb-common/options.ts';
 import { runChecked } from '../programs.ts';
 import { type Instance, selectOptionFile } from './instance.ts';
 

@@ -41,8 +41,12 @@ function listFailures(
     );
 }
 
-export function readProgress<Server>(
-  { nodes, furtherResources, hasReplicas }: StartGoal<Server>,
+export function readProgress(
+  {
+    nodes,
+    furtherResources,
+    hasReplicas,
+  }: Pick<StartGoal<unknown>, 'nodes' | 'furtherResources' | 'hasReplicas'>,
   { id, status: { resourceById } }: Request,
 ): { readonly primary: string | undefined; readonly isComplete: boolean } {
   const instances = resourceById.get(id)?.children.filter(({ pendingAction }) => !pendingAction) ?? [];
@@ -54,13 +58,11 @@ export function readProgress<Server>(
   return { primary: promoted[0], isComplete: hasServers && hasFurther };
 }
 
-export function decideStart<Server>(
-  goal: StartGoal<Server>,
-  facts: DatabaseFacts<Server>,
-  past: Past<unknown>,
-): Decision<never> {
-  const { request, silences } = facts;
-  const { id, server, status } = request;
+/** Ends a wait that cannot succeed. */
+export function checkClone(
+  goal: Pick<StartGoal<unknown>, 'furtherResources' | 'knownFailures'>,
+  { id, server, status }: Request,
+): Decision<never> | undefined {
   const clone = status.resourceById.get(id);
   if (clone === undefined) return stop(`another command has deleted ${id}`);
   if (!clone.flags.managed || isStoppedOnPurpose(clone) || status.options.stopAll)
@@ -71,7 +73,18 @@ export function decideStart<Server>(
     return done(`${id} is configured, and starts when the cluster has a fence device.`);
 
   const failures = listFailures(status, [server, ...goal.furtherResources], goal.knownFailures);
-  if (failures.length > 0) return stop(...failures);
+  return failures.length > 0 ? stop(...failures) : undefined;
+}
+
+export function decideStart<Server>(
+  goal: StartGoal<Server>,
+  facts: DatabaseFacts<Server>,
+  past: Past<unknown>,
+): Decision<never> {
+  const { request, silences } = facts;
+  const { id } = request;
+  const end = checkClone(goal, request);
+  if (end !== undefined) return end;
 
   const { primary, isComplete } = readProgress(goal, request);
   const isStarted = primary !== undefined && isComplete;

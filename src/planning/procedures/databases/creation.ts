@@ -22,6 +22,8 @@ export interface Creation {
   readonly knownNodes: readonly string[];
   /** The first primary, if the agent needs a record of it. */
   readonly recordedNode: string | undefined;
+  /** The lines that tell the user how to undo the changes of the hosts. */
+  readonly wayBack?: readonly string[] | undefined;
 }
 
 /** After the commit, and in the give-back, the decisions read only the CIB. */
@@ -67,7 +69,7 @@ export const describeUnknownEnd = ({ program }: Creation): string =>
  * still create the resources.
  */
 export function describeRemains(
-  { program }: Creation,
+  { program, wayBack = [] }: Creation,
   { request: { id, status } }: DatabaseFacts<unknown>,
   { past, stoppingStep }: { readonly past: DatabasePast<unknown>; readonly stoppingStep: string },
 ): Decision<never> {
@@ -75,5 +77,8 @@ export function describeRemains(
 
   const stopped = listStepNodes(past, stoppingStep).toSorted();
   const servers = stopped.length === 0 ? '' : `, and ${program} can be stopped on ${formatList(stopped)}`;
-  return done(`${id} is not created${servers}. No data are deleted: correct that, and repeat the command`);
+  return done(
+    `${id} is not created${servers}. No data are deleted: correct that, and repeat the command`,
+    ...wayBack,
+  );
 }

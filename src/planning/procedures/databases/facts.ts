@@ -2,6 +2,7 @@
 import type { Failure } from '../../../core/base/failure.ts';
 import type { Values } from '../../../core/crm-language/recipes/parameter-types.ts';
 import type { ClientRequest } from '../../../core/messages/client.ts';
+import { findPrimaryNode } from '../../../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../../../core/status/cluster-status.ts';
 import { act, type Decision, type Past, stop } from '../decision.ts';
 import type { ClusterHost } from '../setup/operations.ts';
@@ -58,6 +59,9 @@ export type DatabaseAction<Step> =
 
 export type DatabasePast<Step> = Past<DatabaseAction<Step>>;
 export type DatabaseDecision<Step> = Decision<DatabaseAction<Step>>;
+
+export const findPromotedNode = ({ status, id }: Request): string | undefined =>
+  findPrimaryNode(status.resourceById.get(id));
 
 export const stopWith = ({ message, parts = [message] }: Failure): Decision<never> => stop(...parts);
 

@@ -1,5 +1,5 @@
 /**
- * The set-up of PostgreSQL. Its *source* has the data at the first run, and is the running primary later.
+ * The set-up of PostgreSQL, and the later runs of that of MariaDB. The *source* has the data at the first run, and is the running primary later.
  *
  * 1. All copies are judged again before each action: a person can promote one, and the cluster can move the primary.
  * 2. At the first run, no server stops before all hosts admit their peers, and the source stops last.
@@ -65,11 +65,11 @@ export function decideFirstRun<Copy extends CopyState>(
   return createResources(goal, past);
 }
 
-export function decideLaterRun<Copy extends CopyState>(
+export function decideLaterRun<Copy extends Omit<CopyState, 'role'>>(
   { source, judge }: CopiesGoal<Copy>,
   facts: DatabaseFacts<Copy>,
   past: DatabasePast<unknown>,
-): DatabaseDecision<CopyStep> {
+): DatabaseDecision<Exclude<CopyStep, 'hand-over'>> {
   // The agent has begun the new copy, whose state the checks below would refuse.
   if (hasGivenUp(past)) return done();
 

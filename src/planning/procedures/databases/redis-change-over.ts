@@ -32,12 +32,12 @@ import {
   type DatabaseDecision,
   type DatabaseFacts,
   type DatabasePast,
+  findPromotedNode,
   type Request,
   runOnce,
 } from './facts.ts';
 import {
   createRecordRequest,
-  findPromotedNode,
   hasWritten,
   listUnenrolled,
   type RedisServer,

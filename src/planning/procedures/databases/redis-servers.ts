@@ -8,9 +8,8 @@ import {
   type StoreRecord,
 } from '../../../core/redis/record.ts';
 import type { RedisState } from '../../../core/redis/server-state.ts';
-import { findPrimaryNode } from '../../../core/report/status/resource-properties.ts';
 import { act } from '../decision.ts';
-import type { DatabaseDecision, DatabasePast, Request } from './facts.ts';
+import { type DatabaseDecision, type DatabasePast, findPromotedNode, type Request } from './facts.ts';
 
 export interface RedisServer extends RedisState {
   readonly name: string;
@@ -29,9 +28,6 @@ export const createRecordRequest = ({ status, server }: Request, record: StoreRe
   kind: 'cib',
   ...createRecordWrite(getProperties(status.cib), server, record),
 });
-
-export const findPromotedNode = ({ status, id }: Request): string | undefined =>
-  findPrimaryNode(status.resourceById.get(id));
 
 /** All hosts need the same one. That of the primary comes first, because the replicas log in there. */
 export function selectSecret(request: Request, servers: readonly RedisServer[]): string | undefined {

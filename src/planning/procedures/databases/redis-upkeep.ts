@@ -15,12 +15,12 @@ import {
   type DatabaseDecision,
   type DatabaseFacts,
   type DatabasePast,
+  findPromotedNode,
   listStepNodes,
   type Request,
   runOnce,
 } from './facts.ts';
 import {
-  findPromotedNode,
   findStoreRecord,
   hasWritten,
   listUnenrolled,
