@@ -24,7 +24,8 @@ export async function expectRefusal(
   command: string,
   { reason, stateCommand }: { readonly reason: RegExp; readonly stateCommand: string },
 ): Promise<string> {
-  const readState = () => hosts.executeOnAll(`${stateCommand}; crm configure show`);
+  const readState = () =>
+    Promise.all([hosts.executeOnAll(`${stateCommand}; true`), hosts.execute('node1', 'crm configure show')]);
   const before = await readState();
   const { status, output, transcript } = await runCommand(hosts, 'node1', command);
   console.log(transcript);

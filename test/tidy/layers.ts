@@ -225,6 +225,7 @@ export const SHELL_FOLDERS: readonly string[] = [
   'setup',
   'databases',
   'postgresql',
+  'mariadb',
   'procedures',
   'commands',
   'shell',

@@ -4,11 +4,6 @@ import type { Values } from '../../core/crm-language/recipes/parameter-types.ts'
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import type { ServerFacts } from '../../databases/job.ts';
 import {
-  decideStart,
-  readProgress,
-  type StartGoal,
-} from '../../planning/procedures/databases/await-start.ts';
-import {
   describeRemains,
   describeUnknownEnd,
   needsServers,
@@ -19,6 +14,11 @@ import {
   type PreparationGoal,
   refuseSilences,
 } from '../../planning/procedures/databases/prepare-servers.ts';
+import {
+  decideStart,
+  readProgress,
+  type StartGoal,
+} from '../../planning/procedures/databases/watch-start.ts';
 import { identifyFailure } from '../../planning/procedures/outlook.ts';
 import type { Session } from '../session/session.ts';
 import { configure } from './configure.ts';

@@ -5,8 +5,8 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { findRecord } from '../../core/replication/record.ts';
 import { drawId } from '../../databases/mariadb/data-folder.ts';
 import type { Audit, MariaDbFacts, MariaDbJob, MariaDbStep } from '../../databases/mariadb/set-up/steps.ts';
-import { decideReplicas, looksReady } from '../../planning/procedures/databases/await-replicas.ts';
 import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts';
+import { decideReplicas, looksReady } from '../../planning/procedures/databases/watch-replicas.ts';
 import { identifyFailure } from '../../planning/procedures/outlook.ts';
 import { type DatabaseAccess, watchDatabase } from '../databases/procedure.ts';
 import { clearFailedStarts, listFailedStarts, writeRecord } from '../databases/replicated.ts';

@@ -3,8 +3,8 @@ import { nameCopyAttributes } from '../../../core/cib/copy-attributes.ts';
 import { findRecord } from '../../../core/replication/record.ts';
 import { readCopyState } from '../../../core/replication/states.ts';
 import { type Decision, done, type Past, stop, waitAtMost } from '../decision.ts';
-import { checkClone, readProgress, type StartGoal } from './await-start.ts';
 import type { DatabaseFacts, Request } from './facts.ts';
+import { checkClone, readProgress, type StartGoal } from './watch-start.ts';
 
 /** Each limit is for one set of states. A copy that shows progress has none. */
 const PATIENCE_MS = 180_000;
