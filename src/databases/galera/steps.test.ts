@@ -14,9 +14,9 @@ import {
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
+import { parseVariables } from '../mariadb-common/options.ts';
 import { locateFolders } from './data.ts';
 import type { Installation } from './installation.ts';
-import { parseVariables } from './settings.ts';
 import { type GaleraStep, performGaleraJob } from './steps.ts';
 
 const formatState = (uuid: string, isLast = 0): string => `uuid:    ${uuid}\nsafe_to_bootstrap: ${isLast}\n`;
