@@ -76,7 +76,7 @@ async function checkRefusals(hosts: Hosts): Promise<void> {
 /** The last step on node2 fails, when node1 is prepared already. */
 async function checkWayBack(hosts: Hosts): Promise<void> {
   await hosts.execute('node2', `printf '[mysqld]\\nread_only=OFF\\n' > ${SETTINGS}/zzz.cnf`);
-  const output = await run(hosts, `${SET_UP} replace=node2`, { expected: 1 });
+  const output = await run(hosts, `${SET_UP} replace=node2`, { expected: 2 });
   assert.match(output, /node2.*does not use read_only.*mariadb is not created/s);
   await hosts.execute('node2', `rm ${SETTINGS}/zzz.cnf`);
 

@@ -43,15 +43,8 @@ function describeSteps(copy: Copy, { leader }: Choice): readonly string[] {
   ];
 }
 
-function describeWayBack({ name, addedFiles, starters, isRunning }: Copy): string {
-  const enabled = starters.filter(({ isEnabled }) => isEnabled).map(unit => unit.name);
-  const commands = [
-    `rm -f ${addedFiles.join(' ')}`,
-    ...(enabled.length > 0 ? [`systemctl enable ${enabled.join(' ')}`] : []),
-    ...(isRunning ? ['systemctl start mariadb'] : []),
-  ];
-  return `to run MariaDB without the cluster instead, run on ${name}: "${commands.join(' && ')}"`;
-}
+const describeWayBack = ({ name, addedFiles }: Copy): string =>
+  `to run MariaDB without the cluster instead, run on ${name}: "rm -f ${addedFiles.join(' ')} && systemctl enable --now mariadb"`;
 
 const MARIADB_KIND: DatabaseKind<MariaDbFacts> = {
   ...NAMES,
