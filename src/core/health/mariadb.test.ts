@@ -30,6 +30,14 @@ test('a table outside of InnoDB warns and alerts, with one alert for all primari
   );
 });
 
+test('a pause in the report of such a table does not end its alert at once', () => {
+  const id = 'database-copy unsafe-objects shop';
+  const { absent } = assessProblems(readCopies('MariaDB', 'db-state=standby'), {
+    open: [{ id, subjects: ['shop'] }],
+  });
+  assert.deepEqual(absent, [{ id, delayMs: 30_000, isIntermittent: true }]);
+});
+
 test('a problem leads to the guide of its product', () => {
   const findPage = (product: string) =>
     createOverview(readCopies(product, 'db-state="conflict: newer"')).problems.find(

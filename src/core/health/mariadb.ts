@@ -6,7 +6,7 @@ import { type Database, listCopies } from './databases.ts';
 import type { Judgement, ProductChecks } from './product-checks.ts';
 
 /** The cause of the problem of a database with tables that a crash can damage, or with events. */
-const UNSAFE_OBJECTS = 'unsafe-objects';
+export const UNSAFE_OBJECTS = 'unsafe-objects';
 
 /** Only the primary reports them, but all copies have them. So the problem names no node, and outlasts a switchover. */
 function judgeUnsafeObjects(

@@ -7,6 +7,7 @@ import { findFailedAlerts } from './failed-alerts.ts';
 import { findFailedUnfencings } from './fencing-attempts.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findBadRuns } from './jobs.ts';
+import { UNSAFE_OBJECTS } from './mariadb.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
 import { findExpiringCertificates } from './node-problems.ts';
 import { findRedisProblems } from './redis.ts';
@@ -116,8 +117,14 @@ export const WEAKNESS_KINDS = {
     warns: 'yes',
     alerts: {
       afterSeconds: 30,
-      // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
-      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': HOLE_RULE, 'archive-loss': HOLE_RULE },
+      byCause: {
+        // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
+        archiver: ARCHIVE_DELAY,
+        'archive-hole': HOLE_RULE,
+        'archive-loss': HOLE_RULE,
+        // During a switchover, no primary reports them.
+        [UNSAFE_OBJECTS]: { afterSeconds: 30, isIntermittent: true },
+      },
       only: 'waiting commits, a conflict, an agent that cannot do its work, commits at only one site, tables or events of MariaDB that a failover can damage or stop, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
       listUnknown: listUnmonitoredSubjects,
     },

@@ -34,6 +34,7 @@ test('a resource with a new agent is refused while a node of the release before 
 
 for (const [title, present, added] of [
   ['in the place of the stock agent', 'primitive cache ocf:heartbeat:redis', CACHE],
+  ['for MariaDB', '', 'primitive cache ocf:pacemaker:MariaDB'],
   ['in a clone', '', `${CACHE}clone caches cache`],
   ['by a template', TEMPLATE, `${TEMPLATE}primitive cache @server`],
 ] as const)
