@@ -188,13 +188,16 @@ END
   }
 }
 
-/** One run of sysbench, which connects again after each error. Returns a function that waits for its next commits. */
+/**
+ * Returns a function that waits for the next commits of sysbench. It ends with its connections, and is started again: its own code for
+ * a new connection crashes in 1.0.20. A run that hangs on a lost host fails the test.
+ */
 async function startLoad(hosts: Hosts): Promise<() => Promise<void>> {
   const log = join(hosts.sharedFolder, 'sysbench.log');
-  const words = '--time=0 --report-interval=1 --db-ps-mode=disable --mysql-ignore-errors=all run';
+  const run = `stdbuf -oL ${formatSysbench(ADDRESS, '--time=0 --report-interval=1 run')} >>${log} 2>&1`;
   await hosts.execute(
     CLIENT,
-    `touch ${log}; systemd-run -q sh -c 'stdbuf -oL ${formatSysbench(ADDRESS, words)} >${log} 2>&1'`,
+    `touch ${log}; systemd-run -q --unit=load sh -c 'while true; do ${run}; sleep 1; done'`,
   );
 
   const countBusySeconds = (): number => readFileSync(log, 'utf8').match(/ tps: (?!0\.00)/g)?.length ?? 0;
@@ -264,7 +267,7 @@ testOnHosts(
       await blog.expectAllComments();
     }
 
-    await hosts.execute(CLIENT, 'pkill -x sysbench');
+    await hosts.execute(CLIENT, 'systemctl stop load');
     await judge.expectEqualCopies();
   },
   [...NEEDED_FILES, '/usr/bin/sysbench', '/usr/bin/php', WORDPRESS],
