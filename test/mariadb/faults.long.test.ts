@@ -43,6 +43,25 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     }
   });
 
+  test('a promotion that has failed after its write of the record is taken back, and repeated', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    await primary.losePower();
+
+    // The commit of the promotion waits for this lock.
+    const lock = await standby.connect('root');
+    await lock.query('FLUSH TABLES WITH READ LOCK');
+    await standby.query('STOP SLAVE; RESET SLAVE ALL');
+    assert.equal(await standby.run('promote'), 1);
+    assert.equal(site.primary, standby);
+    assert.equal(await standby.monitor(), 9);
+
+    await standby.perform('demote');
+    assert.equal(await site.elect(), standby);
+    await primary.perform('start');
+    await site.assertWhole();
+  });
+
   test('a stale copy is not promoted, and the lone primary returns', async context => {
     const site = await createSite(context);
     const { primary, standby } = site;
@@ -81,6 +100,11 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
   test('a server that hangs for a minute fails, and one that is made writable by hand fails at once', async context => {
     const site = await createSite(context);
     const { primary, standby } = site;
+    await primary.query('SET GLOBAL read_only = ON');
+    assert.equal(await primary.monitor(), 8);
+    assert.equal(primary.state, 'hindered: read_only is set on the primary');
+    await primary.query('SET GLOBAL read_only = OFF');
+
     await standby.query('SET GLOBAL read_only = OFF');
     assert.equal(await standby.monitor(), 1);
     await standby.perform('stop');

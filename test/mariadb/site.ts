@@ -118,6 +118,10 @@ export class Host {
   reinstall() {
     rmSync(this.parameters.datadir, { recursive: true, force: true });
     cpSync(installOnce(), this.parameters.datadir, { recursive: true });
+    this.giveFolder();
+  }
+
+  giveFolder() {
     giveToServer(this.parameters.datadir);
   }
 

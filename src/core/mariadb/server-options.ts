@@ -64,6 +64,8 @@ export function listAgentOptions(configured: Options): Options {
     rpl_semi_sync_slave_kill_conn_timeout: '1',
     // After a crash, the agent reads the files that are left.
     max_relay_log_size: '16M',
+    // A replica syncs each event. With the default of 8 kB, a large transaction would outlast the wait for the standby.
+    binlog_row_event_max_size: configured.binlog_row_event_max_size ?? '1M',
     // From 11.4 on, a server without a replica of its own would never delete a binary log.
     loose_slave_connections_needed_for_purge: '0',
     ...(!hasExpiry && { binlog_expire_logs_seconds: String(TEN_DAYS_S) }),

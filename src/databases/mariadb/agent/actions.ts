@@ -4,6 +4,7 @@ import { attempt, type Problem } from '../../../agents/action.ts';
 import { ClusterSilence } from '../../../agents/cluster-link.ts';
 import { describeError } from '../../../core/base/failure.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
+import type { Position } from '../../../core/replication/position.ts';
 import { formatState } from '../../../core/replication/states.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { Client, ERRORS, Refusal, Silence } from '../client.ts';
@@ -34,12 +35,15 @@ const LEAVING_SECONDS = 60;
 const INVITATION_PATIENCE_MS = 5000;
 
 const STARTED_OUTSIDE = 'MariaDB was started outside of the cluster';
+const UNFINISHED = 'a promotion or a demotion was interrupted';
 
 /** The server accepts writes, although the agent has not promoted it. */
 class StrayPrimary extends Error {}
 
 const isHung = ({ run }: Context): boolean =>
   uptime() > (run.state?.silentSince ?? Number.POSITIVE_INFINITY) + HANG_SECONDS;
+
+const isHalfPromoted = (context: Context): boolean => isPromoted(context) && !context.run.state?.isServing;
 
 /** The nodes on which the present transition performs this operation. */
 const listPlannedNodes = ({ readMeta }: Context, operation: string): readonly string[] =>
@@ -98,6 +102,12 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<unknown>
   }
 }
 
+/** Moves the mark over the commits since the last monitor. */
+async function markFinalPosition(context: Context, position: Position): Promise<void> {
+  const report = await createReport(context, await readCluster(context), { state: 'standby' });
+  moveMark(context, { ...report, position }, position);
+}
+
 /** Leaves a server that accepts no write, or none. */
 async function endWrites(context: Context): Promise<void> {
   const { instance, run } = context;
@@ -109,14 +119,8 @@ async function endWrites(context: Context): Promise<void> {
     using client = await Client.open(instance);
     const position = await demoteServer(context, client);
 
-    // The mark moves over the commits since the last monitor.
-    await attempt(async () =>
-      moveMark(
-        context,
-        { ...(await createReport(context, await readCluster(context), { state: 'standby' })), position },
-        position,
-      ),
-    );
+    // A server that a person has started does not use the domain of the database.
+    if (isStartedByAgent(context)) await attempt(() => markFinalPosition(context, position));
   } catch (error) {
     // A shutdown would confirm the waiting commits to their clients. A kill loses none that is confirmed.
     if (server !== undefined)
@@ -165,6 +169,7 @@ async function stop(context: Context): Result {
 async function promote(context: Context): Result {
   if (!context.run.state?.isOpen || !isStartedByAgent(context))
     throw new Error('the agent runs no server here that accepts connections');
+  if (isHalfPromoted(context)) throw new Error(UNFINISHED);
   if (isPromoted(context)) return OCF.ok;
 
   using client = await Client.open(context.instance);
@@ -205,6 +210,7 @@ function findProcessProblem(
 ): number | Problem | undefined {
   const { instance, run } = context;
   const { state } = run;
+  if (isStartedByAgent(context) && isHalfPromoted(context)) return [OCF.failedPromoted, UNFINISHED];
   if (isStartedByAgent(context) || isRepairing(context)) return undefined;
 
   // A probe only reports a server that others have started. The first recurring monitor fails it.

@@ -39,6 +39,8 @@ interface RunState {
 
   /** The generation of the write with which the agent has promoted this server. */
   readonly generation?: number | undefined;
+  /** The promotion has reached its end. */
+  readonly isServing?: boolean;
   /** Replicas that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   /** Two earlier positions of the primary. */

@@ -164,10 +164,10 @@ export async function tendPrimary(context: Context, client: Client, occasion: Oc
     reading = await readCluster(context);
 
   const facts = await readPrimaryFacts(client);
-  await publish(context, {
-    state: formatState('primary', describeCommits(context, reading, facts)),
-    score: SCORES.primary,
-  });
+  const state = facts.isWritable
+    ? formatState('primary', describeCommits(context, reading, facts))
+    : formatState('hindered', 'read_only is set on the primary');
+  await publish(context, { state, score: SCORES.primary });
   if (!occasion.isMonitor) return;
 
   await attempt(() => serveCopyRequests(context, reading));

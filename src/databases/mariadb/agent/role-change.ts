@@ -82,6 +82,7 @@ export async function promoteServer(context: Context, client: Client): Promise<v
   setWasPrimary(context, true);
   run.update({
     generation: record.generation,
+    isServing: false,
     samples: { older: lsn, newer: lsn, newerAt: uptime() },
     setbacks: [],
   });
@@ -100,6 +101,7 @@ export async function promoteServer(context: Context, client: Client): Promise<v
   await client.query('SET GLOBAL TRANSACTION READ WRITE');
   await endSessions(client);
   await client.query([...(context.isStrict ? [HOLD_COMMITS] : []), 'SET GLOBAL read_only = OFF']);
+  run.update({ isServing: true });
 
   // The replicas connect in the notification after this action, so the first monitor can enter the standby.
   const { node } = await chooseStandby(
@@ -132,6 +134,7 @@ async function blockCommits(client: Client): Promise<string> {
  */
 export async function demoteServer(context: Context, client: Client): Promise<Position> {
   const { isSemiSync, accounts, position } = await readPrimaryFacts(client);
+  context.run.update({ isServing: false });
   await client.query(['SET GLOBAL TRANSACTION READ ONLY', 'SET GLOBAL event_scheduler = OFF']);
 
   const unblock = isSemiSync ? [await blockCommits(client)] : [];
