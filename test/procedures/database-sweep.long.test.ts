@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { sweepProcedure } from '../support/hosts/procedure-sweep.ts';
 import { sweepSetUp } from './database-trial.ts';
+import { MARIADB_TRIALS } from './mariadb-scenarios.ts';
 import { POSTGRESQL_TRIALS } from './postgresql-scenarios.ts';
 import { SERVER_TRIALS } from './server-scenarios.ts';
 import { isInShare } from './share.ts';
@@ -14,7 +15,7 @@ const SPACING = 40;
 const isAlwaysTried = (title: string, name: string): boolean =>
   title.includes('a new') || (title.endsWith('from b') && name.startsWith('kill at'));
 
-for (const [title, createTrial] of [...SERVER_TRIALS, ...POSTGRESQL_TRIALS])
+for (const [title, createTrial] of [...SERVER_TRIALS, ...POSTGRESQL_TRIALS, ...MARIADB_TRIALS])
   test(`the set-up of ${title}`, async context => {
     // The runner needs the event loop for its output and its signals.
     await setImmediate();

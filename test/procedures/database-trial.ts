@@ -11,6 +11,8 @@ export interface DatabaseTrial {
   /** Of the script, and of its clone. */
   readonly id: string;
   readonly command: string;
+  /** The command in its mark, if that is not the script of the id. */
+  readonly markedCommand?: string;
   /** The command that completes the set-up. It is another one only if an event has brought data that the first does not name. */
   readonly selectRepetition?: () => string;
   readonly events: SweptHosts['events'];
@@ -72,11 +74,10 @@ async function repeatSetUp(trial: DatabaseTrial): Promise<readonly string[]> {
 }
 
 export function sweepSetUp(trial: DatabaseTrial, injector: Injector): SweptHosts {
-  const { hosts, id, command } = trial;
+  const { hosts, id, command, markedCommand = `crm script run ${id}` } = trial;
   const unsafeActions: string[] = [];
   const unmarkedChanges: string[] = [];
-  const isMarked = (): boolean =>
-    listProcedures(hosts.cib, NOW).some(mark => mark.command === `crm script run ${id}`);
+  const isMarked = (): boolean => listProcedures(hosts.cib, NOW).some(mark => mark.command === markedCommand);
   hosts.beforeChange = change => {
     if (trial.isUnsafe(change)) unsafeActions.push(change);
     if (!isMarked() && !change.endsWith('clean up')) unmarkedChanges.push(change);

@@ -105,6 +105,11 @@ export async function clearFailedStarts(session: Session, request: Request): Pro
   }
 }
 
+export const describeLostCommits = (target: string, holders: readonly string[]): string =>
+  `Each commit that was confirmed on ${holders.join(' or ')}, and that ${target} lacks, is lost.`;
+
+export const LOSS_OF_OWN_COMMITS = 'Each confirmed commit that its present data lack is lost.';
+
 export async function askForConsent(
   session: Session,
   loss: string | undefined,

@@ -9,7 +9,7 @@ import type { DatabaseFacts } from '../../planning/procedures/databases/facts.ts
 import { decideReplicas, looksReady } from '../../planning/procedures/databases/watch-replicas.ts';
 import { identifyFailure } from '../../planning/procedures/outlook.ts';
 import { type DatabaseAccess, watchDatabase } from '../databases/procedure.ts';
-import { clearFailedStarts, listFailedStarts, writeRecord } from '../databases/replicated.ts';
+import { clearFailedStarts, deleteReports, listFailedStarts, writeRecord } from '../databases/replicated.ts';
 import type { Host, Request } from '../databases/request.ts';
 import { canStartService, listExcludedNodes } from '../databases/request-checks.ts';
 import { inspectServer, parseAnswer, type Server } from '../databases/servers.ts';
@@ -48,11 +48,32 @@ const runJob = (session: Session, hosts: readonly Host[], job: Omit<MariaDbJob, 
     purpose: 'set up MariaDB',
   });
 
+async function runStep(
+  session: Session,
+  facts: DatabaseFacts<Copy>,
+  step: MariaDbStep,
+  hosts: readonly Host[],
+): Promise<readonly string[] | Failure> {
+  const { parameters, server } = facts.request;
+  const outputs = await runJob(session, hosts, { step, parameters, values: createJobValues(facts) });
+  const deletesMark = step === 'give-up' || step === 'lead';
+  if (isExpectedFailure(outputs) || !deletesMark) return outputs;
+
+  const stopped = facts.servers.filter(
+    ({ name, isRunning }) => !isRunning && hosts.some(host => host.name === name),
+  );
+  const deleted = await deleteReports(
+    session,
+    server,
+    stopped.map(({ name }) => name),
+  );
+  return isExpectedFailure(deleted) ? deleted : outputs;
+}
+
 export const createCopyAccess = (session: Session): DatabaseAccess<Copy, MariaDbStep> => ({
   script: NAMES.name,
   inspect: (request, host) => inspectServer<MariaDbFacts>(session, { kind: NAMES, request }, host),
-  runStep: (facts, step, hosts) =>
-    runJob(session, hosts, { step, parameters: facts.request.parameters, values: createJobValues(facts) }),
+  runStep: (facts, step, hosts) => runStep(session, facts, step, hosts),
   record: ({ request }, primary) => writeRecord(session, request, { system: NEW_SYSTEM, primary }),
 });
 

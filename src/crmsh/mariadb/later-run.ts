@@ -10,7 +10,6 @@ import {
   refuseSilentCopies,
 } from '../../planning/procedures/databases/prepare-copies.ts';
 import { observeHosts, runDatabaseSteps } from '../databases/procedure.ts';
-import { deleteReports } from '../databases/replicated.ts';
 import type { Request } from '../databases/request.ts';
 import { describeDependents } from '../databases/request-checks.ts';
 import { readPairs } from '../hosts/run-jobs.ts';
@@ -77,12 +76,13 @@ function judgeCopies(facts: Facts, sourceName: string): readonly Copy[] | Failur
   const isForeign = ({ hasData, system }: Copy): boolean => hasData && system !== source.system;
   const named = servers.filter(({ name }) => replaced.includes(name));
   const givenUp = named.filter(copy =>
-    isRepetition ? isForeign(copy) : copy.hasData || copy.mark !== undefined,
+    isRepetition ? isForeign(copy) : copy.hasData || copy.isGivenUp || copy.mark !== undefined,
   );
 
   // Without a primary, foreign data can be a backup that a person is putting back, and a copy can be the one that is promoted next.
   const isLeaderless = findPromotedNode(request) === undefined;
-  if (isLeaderless && givenUp.some(copy => isRepetition || !isForeign(copy)))
+  const endsConflict = (copy: Copy): boolean => !isRepetition && (isForeign(copy) || copy.isGivenUp);
+  if (isLeaderless && !givenUp.every(endsConflict))
     return failWith(`${id} exists, and has no primary now: see "crm cluster health"`);
 
   const address = status.resourceById.get(`${id}-address`);
@@ -106,7 +106,7 @@ export async function repeatSetUp(
   values: Values,
   isPlan: boolean,
 ): Promise<boolean | Failure> {
-  const { id, server } = request;
+  const { id } = request;
   const problem = findRequestProblem(request, values);
   if (problem !== undefined) return failWith(problem);
 
@@ -137,18 +137,6 @@ export async function repeatSetUp(
   });
   if (!isPrepared) return false;
 
-  const replaced = facts.servers.filter(
-    copy => givenUp.includes(copy) || (!copy.hasData && request.replaced.includes(copy.name)),
-  );
-  const deleted = await deleteReports(
-    session,
-    server,
-    replaced.filter(({ isRunning }) => !isRunning).map(({ name }) => name),
-  );
-  if (isExpectedFailure(deleted)) return deleted;
-  return watchCopies(
-    session,
-    request,
-    [...newcomers, ...replaced].map(({ name }) => name),
-  );
+  const changed = [...newcomers, ...givenUp].map(({ name }) => name);
+  return watchCopies(session, request, changed);
 }

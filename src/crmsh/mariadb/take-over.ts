@@ -19,7 +19,12 @@ import {
 } from '../../planning/procedures/databases/mariadb-takeover.ts';
 import { refuseSilentCopies } from '../../planning/procedures/databases/prepare-copies.ts';
 import { deleteMark, observeHosts, runDatabaseSteps } from '../databases/procedure.ts';
-import { askForConsent, deleteReports, writeRecord } from '../databases/replicated.ts';
+import {
+  askForConsent,
+  describeLostCommits,
+  LOSS_OF_OWN_COMMITS,
+  writeRecord,
+} from '../databases/replicated.ts';
 import { type Request, readRequest } from '../databases/request.ts';
 import { canStartService } from '../databases/request-checks.ts';
 import type { Session } from '../session/session.ts';
@@ -83,37 +88,39 @@ function planNewDatabase(facts: DatabaseFacts<Copy>, target: Copy, plan: Omit<Pl
   return failWithAny(obstacles) ?? { ...plan, loss };
 }
 
+/** Nothing if the record names the target, and no disk contradicts it. */
+function describeLoss(
+  { request, servers }: DatabaseFacts<Copy>,
+  { name, mark }: Copy,
+  position: Position,
+): string | undefined {
+  const record = findRecord(request.status, request.server);
+  if (record === undefined) return describeLostCommits(name, ['another node']);
+
+  const recorded = listRecordedNodes(record);
+  if (!recorded.includes(name)) return describeLostCommits(name, recorded);
+
+  // The record is about the former data of this node.
+  if (record.system !== position.system || !holds(position, mark)) return LOSS_OF_OWN_COMMITS;
+
+  // If the target is from a snapshot, only the disks of the absent nodes would show that.
+  const ahead = servers.filter(copy => !holds(position, copy.mark)).map(copy => copy.name);
+  const absent = recorded.filter(node => !servers.some(copy => copy.name === node));
+  const holders = [...ahead, ...absent];
+  return holders.length > 0 ? describeLostCommits(name, holders) : undefined;
+}
+
 function planPromotion(facts: DatabaseFacts<Copy>, target: Copy, position: Position): Plan | Failure {
-  const { request, servers } = facts;
-  const { name } = target;
-  const obstacles = listKeptCopies(facts, target).flatMap(copy => {
-    const remedy = `promote ${copy.name}, or give them up with replace=${copy.name} in this command`;
-    if (copy.hasData && copy.system !== position.system)
-      return `${copy.name} has data of another database, as from a backup: ${remedy}`;
-    return holds(position, copy.mark)
-      ? []
-      : `${copy.name} has confirmed commits that ${name} lacks: ${remedy}`;
+  const obstacles = listKeptCopies(facts, target).flatMap(({ name, hasData, system, mark }) => {
+    const remedy = `promote ${name}, or give them up with replace=${name} in this command`;
+    if (hasData && system !== position.system)
+      return `${name} has data of another database, as from a backup: ${remedy}`;
+    return holds(position, mark) ? [] : `${name} has confirmed commits that ${target.name} lacks: ${remedy}`;
   });
 
-  const record = findRecord(request.status, request.server);
-  const recorded = record?.system === position.system ? listRecordedNodes(record) : [];
-  const lacksOwnMark = !holds(position, target.mark);
-  // If the target is from a snapshot, only the disks of the absent nodes would show that.
-  const holders = recorded.includes(name)
-    ? [
-        ...servers.filter(({ mark }) => !holds(position, mark)).map(copy => copy.name),
-        ...recorded.filter(node => !servers.some(copy => copy.name === node)),
-      ]
-    : record === undefined
-      ? ['another node']
-      : listRecordedNodes(record);
-
-  let loss: string | undefined;
-  if (holders.length > 0)
-    loss = `Each commit that was confirmed on ${holders.join(' or ')}, and that ${name} lacks, is lost.`;
-  if (lacksOwnMark) loss = 'It has held newer commits than its present data have, and those are lost.';
+  const step = holds(position, target.mark) ? undefined : 'drop-mark';
   return (
-    failWithAny(obstacles) ?? { system: position.system, step: lacksOwnMark ? 'drop-mark' : undefined, loss }
+    failWithAny(obstacles) ?? { system: position.system, step, loss: describeLoss(facts, target, position) }
   );
 }
 
@@ -157,7 +164,7 @@ function findRequestObstacle(request: Request, primary: string): string | undefi
 }
 
 async function takeOver(session: Session, request: Request, isPlan: boolean): Promise<boolean | Failure> {
-  const { id, server, primary, replaced } = request;
+  const { id, primary, replaced } = request;
   if (primary === undefined) return failWith(`${SCRIPT} needs values for: primary (node to promote)`);
   // The repetition of a takeover that was interrupted.
   if (findPromotedNode(request) === primary) return repeatSetUp(session, request, {}, isPlan);
@@ -198,18 +205,7 @@ async function takeOver(session: Session, request: Request, isPlan: boolean): Pr
   );
   if (!isDone) return false;
 
-  const changed = [target, ...givenUp];
-  const deleted = await deleteReports(
-    session,
-    server,
-    changed.filter(({ isRunning }) => !isRunning).map(({ name }) => name),
-  );
-  if (isExpectedFailure(deleted)) return deleted;
-  return watchCopies(
-    session,
-    request,
-    changed.map(({ name }) => name),
-  );
+  return watchCopies(session, request, [primary, ...replaced]);
 }
 
 export async function runTakeover(

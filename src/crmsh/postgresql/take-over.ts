@@ -3,7 +3,12 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { findRestoredNode, formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
 import { holds } from '../../core/replication/position.ts';
 import { listRecordedNodes } from '../../core/replication/record.ts';
-import { askForConsent, listFailedStarts } from '../databases/replicated.ts';
+import {
+  askForConsent,
+  describeLostCommits,
+  LOSS_OF_OWN_COMMITS,
+  listFailedStarts,
+} from '../databases/replicated.ts';
 import { runSetup } from '../hosts/postgresql-jobs.ts';
 import type { Session } from '../session/session.ts';
 import { warnOfArchive } from './audits.ts';
@@ -45,14 +50,12 @@ function describeWalRescue({ record }: Database, target: Copy, copies: readonly 
 /** Nothing if the record names the target, and no disk contradicts it. */
 function describeLoss({ record }: Database, target: Copy, copies: readonly Copy[]): string | undefined {
   const { name, position } = target;
-  const describe = (holders: readonly string[]): string =>
-    `Each commit that was confirmed on ${holders.join(' or ')}, and that ${name} lacks, is lost.`;
+  const describe = (holders: readonly string[]): string => describeLostCommits(name, holders);
   if (record === undefined || position === undefined) return describe(['another node']);
   const recorded = listRecordedNodes(record);
   if (!recorded.includes(name)) return describe(recorded);
   // The record is about the former data of this node.
-  if (target.isManual || !holds(position, target.mark))
-    return 'Each confirmed commit that its present data lack is lost.';
+  if (target.isManual || !holds(position, target.mark)) return LOSS_OF_OWN_COMMITS;
   const ahead = copies.filter(
     copy => copy.isManual || !holds(position, copy.mark) || !holds(position, copy.position),
   );
