@@ -193,7 +193,7 @@ async function takeOver(session: Session, request: Request, isPlan: boolean): Pr
   // The write compares the record with that of the plan: the loss is the one that the person has accepted.
   const record = () => writeRecord(session, request, { system: plan.system, primary });
   const access = { ...createCopyAccess(session), script: SCRIPT, record };
-  const goal = { primary, givenUp, step: plan.step };
+  const goal = { primary, givenUp, system: plan.system, step: plan.step };
   const isDone = await runDatabaseSteps(
     session,
     { access, request },

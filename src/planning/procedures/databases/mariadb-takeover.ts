@@ -22,6 +22,8 @@ type Step = 'give-up' | 'lead' | 'drop-mark';
 
 interface TakeoverGoal {
   readonly primary: string;
+  /** The database after the takeover. */
+  readonly system: string;
   readonly givenUp: readonly { readonly name: string }[];
   /** The step on the new primary, if it needs one. */
   readonly step: Step | undefined;
@@ -66,7 +68,9 @@ export function decideTakeover(
     return obstacle === undefined ? act({ kind: 'record', node: goal.primary }) : stop(obstacle);
   }
 
-  // A copy of `replace=` can be the primary of another takeover by now.
-  const isOvertaken = findRecord(status, server)?.primary !== goal.primary;
-  return isOvertaken ? stop(`the record no longer names ${goal.primary} as the primary`) : (next ?? done());
+  // A copy of `replace=` can be the primary of another takeover by now. And a database that runs must never be adopted again.
+  const record = findRecord(status, server);
+  const hasOtherRecord = record?.primary !== goal.primary || record.system !== goal.system;
+  const isPromotedEarly = goal.step !== undefined && findPromotedNode(request) !== undefined;
+  return hasOtherRecord || isPromotedEarly ? stop(`another command has taken ${id} over`) : (next ?? done());
 }
