@@ -114,6 +114,14 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     primary.freeze();
     assert.equal(await primary.monitor(), 8);
     assert.equal(primary.state, 'hindered: MariaDB does not answer');
+    await standby.monitor();
+    standby.backdate('lastReceipt', 15);
+    await standby.monitor();
+    assert.deepEqual(
+      [standby.state, standby.score],
+      [`synchronous standby: not connected to ${primary.name}`, 100],
+    );
+
     primary.backdate('silentSince', 60);
     assert.equal(await primary.monitor(), 9);
     await primary.perform('demote');

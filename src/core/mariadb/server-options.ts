@@ -59,8 +59,9 @@ export function listAgentOptions(configured: Options): Options {
   return {
     ...FIXED_OPTIONS,
     ...LINK_FILES,
-    // A promotion waits for both when the former primary does not answer.
-    slave_net_timeout: '10',
+    // A promotion must stop the thread that receives. That is quick while it reads, but not once it connects again to a lost host.
+    slave_net_timeout: '60',
+    // Before its end, that thread also tries to reach the lost host.
     rpl_semi_sync_slave_kill_conn_timeout: '1',
     // After a crash, the agent reads the files that are left.
     max_relay_log_size: '16M',

@@ -13,11 +13,12 @@ import { createReport, findPrimary, moveMark, publish, readCluster } from './clu
 import { type Context, isPromoted } from './context.ts';
 import { endDonors } from './donors.ts';
 import { awaitOpening, hasSuccessor, launch } from './launch.ts';
-import { drain, readReplicaFacts } from './link.ts';
+import { drain } from './link.ts';
 import { log, logDecision } from './log.ts';
 import { type Occasion, tendPrimary } from './primary.ts';
 import { endRepair, isRepairing, watchRepair } from './repair.ts';
 import { tendReplica } from './replica.ts';
+import { readReplicaFacts } from './replica-facts.ts';
 import { demoteServer, promoteServer } from './role-change.ts';
 import { findServer, isStartedByAgent, killServer, stopServer } from './server-process.ts';
 import { publishStart, publishStop, tendWithoutServer } from './without-server.ts';
@@ -151,6 +152,8 @@ async function start(context: Context): Result {
   }
 
   if (run.state?.expectsServer && !run.state.isOpen) {
+    // Meanwhile the primary creates the account of this node.
+    await attempt(() => publishStart(context));
     (await awaitOpening(context, Math.min(START_PATIENCE_MS, context.timeoutMs / 2)))?.[Symbol.dispose]();
     if (!isStartedByAgent(context))
       return fail(context, [OCF.unknownError, `MariaDB has ended during its start: see ${instance.log}`]);

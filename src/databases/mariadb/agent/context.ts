@@ -53,6 +53,8 @@ interface RunState {
   /** The jobs that send a copy, by the id of their request. */
   readonly donors?: Readonly<Record<string, Leader>> | undefined;
 
+  /** Since when a replica has received no transaction and no heartbeat. */
+  readonly lastReceipt?: { readonly sign: string; readonly since: number } | undefined;
   /** The end of the relay log that a replica applies by file and position. */
   readonly rescued?: readonly Gtid[] | undefined;
   /** The errors of the replication at one position. */

@@ -4,115 +4,24 @@
  * A standby confirms a commit when that is in its relay log, and applies it later. `CHANGE MASTER` deletes that log, and so does a
  * `START SLAVE` while both threads are stopped. So a link ends only by `drain`, which first applies all of it (rule 3).
  */
-import {
-  addReceived,
-  type Gtid,
-  hasTransaction,
-  parseGtids,
-  toPosition,
-} from '../../../core/mariadb/gtid.ts';
+import type { Gtid } from '../../../core/mariadb/gtid.ts';
 import { type Backlog, type Scan, scanEvent } from '../../../core/mariadb/relay-log.ts';
-import type { LogPlace } from '../../../core/mariadb/report.ts';
-import type { Position } from '../../../core/replication/position.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { type Client, quote, Refusal } from '../client.ts';
+import { AGENT_USER, Client, quote, Refusal, Silence } from '../client.ts';
 import { derivePassword } from '../side-files.ts';
 import { nameStandbyUser, REPLICA_USER } from './accounts.ts';
 import type { Primary } from './cluster.ts';
 import type { Context } from './context.ts';
 import { log } from './log.ts';
+import { type Link, type ReplicaFacts, readReplicaFacts } from './replica-facts.ts';
 import { listRelayFiles } from './server-process.ts';
 
-export interface Link {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string;
-  /** The thread that receives is running. It connects again by itself. */
-  readonly isReceiving: boolean;
-  readonly isConnected: boolean;
-  readonly isApplying: boolean;
-  readonly connectionError: string;
-  /** The primary has refused the position, or a transaction cannot be applied. */
-  readonly failure: string | undefined;
-  readonly lagSeconds: number;
-  readonly receivedPlace: LogPlace;
-}
-
-export interface ReplicaFacts {
-  readonly port: number;
-  readonly isWritable: boolean;
-  /** The applied transactions. */
-  readonly state: readonly Gtid[];
-  /** It includes the relay log, unless that cannot be applied. */
-  readonly position: Position;
-  /** The relay log is known to have transactions that are not applied. */
-  readonly hasBacklog: boolean;
-  readonly link: Link | undefined;
-  /** The server has applied all that it has received, and receives no more. */
-  readonly isAtEnd: boolean;
-}
-
-type Status = Readonly<Record<string, string | number | null | undefined>>;
-type Answers = readonly [
-  readonly Status[],
-  readonly [
-    { readonly domain: number; readonly state: string; readonly port: number; readonly isWritable: number },
-  ],
-];
-
-/** The primary lacks the position of the replica, or has deleted the transactions after it. */
-const REFUSED_POSITION = 1236;
 const UNREADABLE_EVENT = 1220;
 /** A log begins with four bytes that name its format. */
 const FIRST_OFFSET = 4;
 /** A replica is stuck after so many errors at one position. */
 const MAX_FAILURES = 3;
-
-function readLink(status: Status): Link {
-  const isApplying = status.Slave_SQL_Running === 'Yes';
-  const applyError =
-    !isApplying && status.Last_SQL_Errno !== 0
-      ? `error ${status.Last_SQL_Errno} in a transaction`
-      : undefined;
-  const isRefused = status.Slave_IO_Running === 'No' && status.Last_IO_Errno === REFUSED_POSITION;
-
-  return {
-    host: String(status.Master_Host),
-    port: Number(status.Master_Port),
-    user: String(status.Master_User),
-    isReceiving: status.Slave_IO_Running !== 'No',
-    isConnected: status.Slave_IO_Running === 'Yes',
-    isApplying,
-    connectionError: String(status.Last_IO_Error).replace(/.*message: /, ''),
-    // The text of an error in a transaction can have the values of a row.
-    failure: applyError ?? (isRefused ? 'the primary lacks the transactions after its position' : undefined),
-    lagSeconds: Number(status.Seconds_Behind_Master ?? 0),
-    receivedPlace: { file: String(status.Master_Log_File), offset: Number(status.Read_Master_Log_Pos) },
-  };
-}
-
-export async function readReplicaFacts({ instance, run }: Context, client: Client): Promise<ReplicaFacts> {
-  // The state is read last. It then has each transaction that the stopped threads have applied.
-  const [[status], [row]] = await client.query<Answers>([
-    'SHOW SLAVE STATUS',
-    "SELECT @@global.gtid_domain_id AS domain, @@gtid_binlog_state AS state, @@port AS port, CONCAT(@@read_only) IN ('0', 'OFF') AS isWritable",
-  ]);
-  const state = parseGtids(row.state);
-  const link = status && readLink(status);
-
-  const usesGtid = status !== undefined && status.Using_Gtid !== 'No';
-  const received = usesGtid ? parseGtids(String(status.Gtid_IO_Pos)) : (run.state?.rescued ?? []);
-  const applied = toPosition(row.domain, state);
-  return {
-    port: row.port,
-    isWritable: row.isWritable === 1,
-    state,
-    position: link?.isApplying ? addReceived(applied, received) : applied,
-    hasBacklog: !received.every(gtid => hasTransaction(state, gtid)),
-    link,
-    isAtEnd: link === undefined && listRelayFiles(instance).length === 0,
-  };
-}
+const STOP_PATIENCE_MS = 1500;
 
 /** The reason if further attempts would not help. */
 export function describeDeadEnd({ run }: Context, { position }: ReplicaFacts): string | undefined {
@@ -181,14 +90,29 @@ async function beginRescue(
   return true;
 }
 
+/** The statement waits for an attempt to connect, which can take a minute. It then goes on without the agent. */
+async function stopReceiving({ instance }: Context, client: Client): Promise<void> {
+  const statement = 'STOP SLAVE IO_THREAD';
+  const earlier = await client.query(
+    `SELECT id FROM information_schema.processlist WHERE user = '${AGENT_USER}' AND info = '${statement}'`,
+  );
+  if (earlier.length > 0) return;
+
+  using second = await Client.open(instance);
+  await second.query(statement, STOP_PATIENCE_MS).catch((error: unknown) => {
+    if (!(error instanceof Silence)) throw error;
+  });
+}
+
 /** Does not wait for the transactions. Returns whether the link has ended. */
 async function continueDrain(context: Context, client: Client): Promise<boolean> {
   let facts = await readReplicaFacts(context, client);
   if (facts.isAtEnd) return true;
 
   if (facts.link?.isReceiving) {
-    await client.query('STOP SLAVE IO_THREAD');
+    await stopReceiving(context, client);
     facts = await readReplicaFacts(context, client);
+    if (facts.link?.isReceiving) return false;
   }
 
   const { link, hasBacklog } = facts;
@@ -243,6 +167,7 @@ export async function connect(context: Context, client: Client, primary: Primary
     'master_use_gtid = slave_pos, master_connect_retry = 1, master_heartbeat_period = 2',
   ];
 
+  context.run.update({ lastReceipt: undefined });
   await client.query([
     // The server has no link now, so the shared account never gets one that confirms (rule 2).
     `SET GLOBAL rpl_semi_sync_slave_enabled = ${confirms ? 'ON' : 'OFF'}`,

@@ -16,18 +16,11 @@ import {
   readCluster,
 } from './cluster.ts';
 import type { Context } from './context.ts';
-import {
-  connect,
-  describeDeadEnd,
-  drain,
-  isWantedLink,
-  leadsTo,
-  type ReplicaFacts,
-  readReplicaFacts,
-} from './link.ts';
+import { connect, describeDeadEnd, drain, isWantedLink, leadsTo } from './link.ts';
 import { logDecision } from './log.ts';
 import type { Occasion } from './primary.ts';
 import { requestRepair, withFailedRepair } from './repair.ts';
+import { type ReplicaFacts, readReplicaFacts } from './replica-facts.ts';
 import { restoreSettings } from './settings.ts';
 
 export interface Observation {
