@@ -5,9 +5,9 @@
 import type { Report } from './report.ts';
 
 /** A standby with a full or stalled disk keeps its link, and the server would wait for ever. */
-export const MAX_WAIT_SECONDS = 15;
+const MAX_WAIT_SECONDS = 15;
 /** Several monitors of a replica. */
-export const INVITATION_SECONDS = 10;
+const INVITATION_SECONDS = 10;
 
 export interface Situation {
   readonly primary: string;

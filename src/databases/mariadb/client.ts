@@ -8,7 +8,7 @@ import { derivePassword } from './side-files.ts';
 
 export const AGENT_USER = 'pacemaker';
 
-export const ANSWER_MS = 10_000;
+const ANSWER_MS = 10_000;
 
 /** The server gives no answer in time. */
 export class Silence extends Error {}

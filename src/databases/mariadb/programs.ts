@@ -8,9 +8,7 @@ import { readOptions } from '../mariadb-common/options.ts';
 import { runChecked } from '../programs.ts';
 import { type Instance, selectOptionFile } from './instance.ts';
 
-export const PROGRAMS = ['mariadbd', 'my_print_defaults', 'mariadb-backup', 'mbstream'] as const;
-
-type Command = readonly [program: (typeof PROGRAMS)[number], ...words: string[]];
+type Command = readonly [program: 'mariadbd' | 'mariadb-backup' | 'mbstream', ...words: string[]];
 
 /** The variables of the cluster can have secrets of the resource, and `MYSQL_HOME` would select other options. */
 const ENVIRONMENT = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' };

@@ -28,11 +28,7 @@ const ROUNDS = 3;
 const SUCCESSOR_PATIENCE_MS = 10_000;
 const MARK_PATIENCE_MS = 1000;
 
-export async function reportPrimary(
-  context: Context,
-  reading: Reading,
-  facts: PrimaryFacts,
-): Promise<Report> {
+async function reportPrimary(context: Context, reading: Reading, facts: PrimaryFacts): Promise<Report> {
   const { position, port, hasTls, invited } = facts;
   return { ...(await createReport(context, reading, { state: 'primary', port })), position, hasTls, invited };
 }
