@@ -31,12 +31,15 @@ const CLIENT = 'node3';
 const SITE = 'http://127.0.0.1:8080';
 const WORDPRESS = '/usr/share/wordpress';
 const WORDPRESS_SETTINGS = '/etc/wordpress/config-default.php';
+/** The set-up demands the same folder on each node. */
+const DISK = '/srv/disk';
 const COPY_MS = 180_000 + 300_000 * Number(GIGABYTES);
 
 async function startServers(servers: Hosts): Promise<void> {
   chmodSync(servers.sharedFolder, 0o755);
   await servers.executeOnAll(`set -e; ${formatServerOptions([])}
-    disk=${servers.sharedFolder}/$(uname -n); mkdir $disk; cp -a ${DATA} $disk; rm -r ${DATA}; ln -s $disk/mysql ${DATA}
+    disk=${servers.sharedFolder}/$(uname -n); mkdir $disk; cp -a ${DATA} $disk; rm -r ${DATA}
+    mkdir ${DISK}; echo $disk ${DISK} none bind >>/etc/fstab; mount ${DISK}; ln -s ${DISK}/mysql ${DATA}
     systemctl enable --now mariadb`);
 }
 
