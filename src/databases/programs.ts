@@ -43,8 +43,13 @@ export function runChecked(program: string, words: readonly string[], options?: 
   return stdout;
 }
 
-export const isInstalled = (program: string): boolean =>
-  run('sh', ['-c', 'command -v "$0"', program]).status === 0;
+/** Returns its path. */
+export function findProgram(program: string): string | undefined {
+  const { status, stdout } = run('sh', ['-c', 'command -v "$0"', program]);
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+export const isInstalled = (program: string): boolean => findProgram(program) !== undefined;
 
 /** Throws the remedy if the account or one of the programs is missing. */
 export function requireInstallation(user: string, programs: readonly string[], remedy: string): Account {

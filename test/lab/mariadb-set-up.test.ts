@@ -93,7 +93,7 @@ async function checkFirstRun(hosts: Hosts): Promise<void> {
   const output = await run(hosts, `${SET_UP} replace=node2`);
   assert.match(
     output,
-    /switch the binary log on.*log_bin_trust_function_creators.*node2: synchronous standby/s,
+    /switch the binary log on.*log_bin_trust_function_creators.*node2 the synchronous standby/s,
   );
   await expectOrders(hosts, ['node1', 'node2'], 1000);
   await hosts.execute('node2', 'test -e /var/lib/mysql.replaced-1/other/notes.frm');
@@ -123,7 +123,7 @@ async function checkNewNode(hosts: Hosts): Promise<void> {
 
 /** node2 confirms a commit alone, and does not return in time. */
 async function checkTakeover(hosts: Hosts): Promise<void> {
-  await hosts.execute('node1', 'crm -w --force node standby node1 node3');
+  await hosts.execute('node1', 'crm -w --force node standby node3 && crm -w --force node standby node1');
   await query(hosts, 'node2', 'INSERT INTO sales.orders VALUES (1001)');
   await run(hosts, 'crm -y script run mariadb-takeover primary=node1', { expected: 1 });
   await hosts.execute('node1', 'crm -w --force node standby node2 && crm -w node online node1 node3');
@@ -164,6 +164,7 @@ async function checkBackup(hosts: Hosts): Promise<void> {
 
   await run(hosts, `${takeover} replace=node1,node2`);
   await expectOrders(hosts, hosts.names, 1000);
+  assert.doesNotMatch(await hosts.execute('node1', 'crm_mon -1'), /outside of the cluster/);
   await query(hosts, 'node3', 'INSERT INTO sales.orders VALUES (1001)');
   assert.doesNotMatch(await run(hosts, `${takeover} replace=node1,node2`), /replace the data/);
   await expectOrders(hosts, hosts.names, 1001);
@@ -189,14 +190,8 @@ testOnHosts(
       ['a new node gets a copy, and replace= a new one', checkNewNode],
       ['a takeover states the loss, and gives up only the named copy', checkTakeover],
       ['a backup that is put back begins a new database', checkBackup],
-    ] as const) {
-      let hasPassed = false;
-      await context.test(name, async () => {
-        await check(hosts);
-        hasPassed = true;
-      });
-      if (!hasPassed) return;
-    }
+    ] as const)
+      await context.test(name, () => check(hosts));
   },
   ['/usr/sbin/mariadbd', '/usr/bin/mariadb-backup'],
 );

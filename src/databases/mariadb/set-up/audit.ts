@@ -1,4 +1,6 @@
 /** Asks a server for the contents with which its data cannot become the first copy. */
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   createClient,
   type Execute,
@@ -8,9 +10,13 @@ import {
   type Server,
   withPrivateServer,
 } from '../../mariadb-common/installation.ts';
+import { findProgram } from '../../programs.ts';
 import { SELECT_UNSAFE_OBJECTS } from '../agent/settings.ts';
 
 const MAX_NAMES = 5;
+
+/** The agent can be monitoring a restored backup. It would fail for a process named `mariadbd` on those data, and end that. */
+const AUDIT_PROGRAM = 'mariadb-audit';
 
 function selectRows(execute: Execute, statement: string): readonly string[] {
   const { status, stdout, stderr, error } = execute(statement);
@@ -49,9 +55,15 @@ export function auditRunningServer(server: Server, socket: string): readonly str
 }
 
 /** This also recovers a crashed server with its former binary log, and ends with a clean shutdown. Root can have any password. */
-export const auditStoppedServer = (server: Server): Promise<readonly string[]> =>
-  withPrivateServer(
-    server,
-    () => ['--skip-grant-tables', '--wsrep-on=OFF'],
-    socket => listObjections(createClient(server.programs, { words: listClientWords(socket, 'root') })),
+export function auditStoppedServer(server: Server): Promise<readonly string[]> {
+  const { programs } = server;
+  const prepare = (folder: string): readonly string[] => {
+    symlinkSync(findProgram(programs.server) ?? programs.server, join(folder, AUDIT_PROGRAM));
+    return ['--skip-grant-tables', '--wsrep-on=OFF'];
+  };
+  return withPrivateServer(
+    { ...server, programs: { ...programs, server: `./${AUDIT_PROGRAM}` } },
+    prepare,
+    socket => listObjections(createClient(programs, { words: listClientWords(socket, 'root') })),
   );
+}

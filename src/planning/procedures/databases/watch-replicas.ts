@@ -50,12 +50,15 @@ export function decideReplicas(
   if (silences.length > 0) return stop(...silences.map(({ message }) => message));
 
   // Until its next monitor, a copy that was given up still has the state of a standby.
-  const system = findRecord(status, server)?.system;
-  const hasCopies = servers.every(copy => copy.hasData && copy.system === system);
-  const states = readStates(goal, request);
-  if (looksReady(goal, request) && hasCopies)
-    return done(...states.map(({ line }) => line), `${id} is ready.`);
+  const record = findRecord(status, server);
+  const hasCopies = servers.every(copy => copy.hasData && copy.system === record?.system);
+  if (record !== undefined && looksReady(goal, request) && hasCopies) {
+    const standby =
+      record.standby === undefined ? 'has no standby' : `${record.standby} the synchronous standby`;
+    return done(`${id} is ready: ${record.primary} is the primary, and ${standby}.`);
+  }
 
+  const states = readStates(goal, request);
   const troubled = states.filter(
     ({ condition, isStandby, isStreaming }) =>
       condition === 'hindered' || condition === 'conflict' || (isStandby && !isStreaming),
