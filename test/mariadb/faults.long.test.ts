@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { FIXED_OPTIONS } from '../../src/core/mariadb/server-options.ts';
 import { createSite, isPending, needsMariaDb } from './site.ts';
 
 describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
@@ -60,6 +61,26 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     assert.equal(await site.elect(), standby);
     await primary.perform('start');
     await site.assertWhole();
+  });
+
+  test('data that have run as a plain server are no copy any more, unless the file of the set-up kept them read-only', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    for (const host of [standby, primary]) await host.perform('stop');
+
+    appendFileSync(
+      standby.parameters.config,
+      Object.entries(FIXED_OPTIONS)
+        .map(([name, value]) => `${name}=${value}\n`)
+        .join(''),
+    );
+    await standby.runByHand(() => assert.rejects(standby.query('DELETE FROM shop.orders'), /READ ONLY/));
+    await primary.runByHand(() => primary.order(3));
+
+    for (const host of [primary, standby]) await host.perform('start');
+    assert.equal(await site.elect(), undefined);
+    assert.equal(primary.state, 'conflict: it has tables that were restored or created by hand');
+    assert.equal(standby.state, `waiting: ${primary.name} was restored or promoted by hand`);
   });
 
   test('a stale copy is not promoted, and the lone primary returns', async context => {

@@ -4,8 +4,9 @@ import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { STAMP_FILE } from '../../src/core/mariadb/files.ts';
 import { listRelayFiles } from '../../src/databases/mariadb/agent/server-process.ts';
-import { adoptData, giveUpData, STAMP_FILE } from '../../src/databases/mariadb/data-folder.ts';
+import { adoptData, giveUpData } from '../../src/databases/mariadb/data-folder.ts';
 import { createSite, isPending, needsMariaDb } from './site.ts';
 
 describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {

@@ -1,6 +1,7 @@
 /** Real servers of MariaDB on loopback under the real agent. The test plays the cluster, and promotes by the scores. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +16,11 @@ import { RunFolder } from '../../src/databases/mariadb/agent/context.ts';
 import { killServer } from '../../src/databases/mariadb/agent/server-process.ts';
 import { adoptData, readStamp, writeStamp } from '../../src/databases/mariadb/data-folder.ts';
 import { findInstance } from '../../src/databases/mariadb/instance.ts';
+import { spawnProgram } from '../../src/databases/mariadb/programs.ts';
 import { writeSideFile } from '../../src/databases/mariadb/side-files.ts';
 import { isInstalled } from '../../src/databases/programs.ts';
 import { sendSignal } from '../../src/system/process-table.ts';
+import { waitUntil } from '../../src/system/wait-until.ts';
 import { findFreePort } from '../postgresql/site.ts';
 import { AgentCluster } from '../support/clusters/agent-cluster.ts';
 
@@ -219,6 +222,21 @@ export class Host {
     const connection = await this.connect('root');
     await connection.query('LOCK TABLES shop.orders READ');
     return () => connection.end().catch(() => {});
+  }
+
+  /** Starts the server as its unit would, for the time of `work`. */
+  async runByHand(work) {
+    const { config, datadir, socket } = this.parameters;
+    const words = [`--defaults-file=${config}`, `--datadir=${datadir}`, `--socket=${socket}`];
+    const server = spawnProgram(this.instance, ['mariadbd', ...words], { stdio: 'ignore' });
+    const ended = once(server, 'exit');
+    try {
+      await waitUntil(() => this.query('DO 0').catch(() => false), 60_000);
+      await work();
+    } finally {
+      server.kill();
+      await ended;
+    }
   }
 
   signal(name) {

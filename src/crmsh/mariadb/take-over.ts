@@ -6,11 +6,12 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { nameCopyAttributes } from '../../core/cib/copy-attributes.ts';
 import type { Values } from '../../core/crm-language/recipes/parameter-types.ts';
 import { AGENT } from '../../core/mariadb/attributes.ts';
+import { STAMP_FILE } from '../../core/mariadb/files.ts';
 import type { Report } from '../../core/mariadb/report.ts';
 import { holds, type Position } from '../../core/replication/position.ts';
 import { findRecord, listRecordedNodes } from '../../core/replication/record.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { REPLACE_FILE, STAMP_FILE } from '../../databases/mariadb/data-folder.ts';
+import { REPLACE_FILE } from '../../databases/mariadb/data-folder.ts';
 import { type DatabaseFacts, findPromotedNode } from '../../planning/procedures/databases/facts.ts';
 import {
   decideTakeover,

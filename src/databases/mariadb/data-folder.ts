@@ -13,6 +13,7 @@ import {
   readText,
   writeDurably,
 } from '../../agents/files.ts';
+import { STAMP_FILE } from '../../core/mariadb/files.ts';
 import { formatGtids } from '../../core/mariadb/gtid.ts';
 import { hasOwnTables } from '../mariadb-common/data-files.ts';
 import type { Instance } from './instance.ts';
@@ -26,9 +27,10 @@ export interface Stamp {
   readonly initialState?: string | undefined;
   /** The server was promoted, and has not been demoted or started since. */
   readonly wasPrimary?: boolean | undefined;
+  /** A digest of the checkpoints of InnoDB, from a stop by the agent until its next start. */
+  readonly checkpoints?: string | undefined;
 }
 
-export const STAMP_FILE = 'pacemaker-copy.json';
 /** A person has given these data up. */
 export const REPLACE_FILE = 'pacemaker-replace';
 /** A primary has run beside these foreign data. */

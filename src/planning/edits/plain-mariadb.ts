@@ -1,18 +1,11 @@
 /** After the removal of a replicated MariaDB, the file of options of its set-up keeps each server read-only. */
 
 import { listDatabases } from '../../core/health/databases.ts';
+import { OPTIONS_FILE, STAMP_FILE } from '../../core/mariadb/files.ts';
 import { MYSQL_DATA_FOLDER } from '../../core/model/data-folders.ts';
 import { findRecord } from '../../core/replication/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
-
-const OPTIONS_FILE = 'zz-pacemaker-replication.cnf';
-
-/**
- * A plain server writes no binary log. If its data still had this file, an undo would start them as a copy, and the replicas would
- * never get those writes. Without it, the agents wait for a person.
- */
-const STAMP_FILE = 'pacemaker-copy.json';
 
 /** The steps to a MariaDB without the cluster. Empty for any other service. */
 export function describePlainMariadb(status: ClusterStatus, id: string): readonly string[] {

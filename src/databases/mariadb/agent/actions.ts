@@ -15,6 +15,7 @@ import { endDonors } from './donors.ts';
 import { awaitOpening, hasSuccessor, launch } from './launch.ts';
 import { drain } from './link.ts';
 import { log, logDecision } from './log.ts';
+import { rememberStop } from './plain-run.ts';
 import { type Occasion, tendPrimary } from './primary.ts';
 import { endRepair, isRepairing, watchRepair } from './repair.ts';
 import { tendReplica } from './replica.ts';
@@ -164,6 +165,7 @@ async function start(context: Context): Result {
 
 async function stop(context: Context): Result {
   await shutDown(context);
+  await attempt(() => rememberStop(context.instance));
   await attempt(() => publishStop(context));
   context.run.clear();
   return OCF.ok;

@@ -8,6 +8,7 @@ import { readSideFile } from '../side-files.ts';
 import { type Reading, readCluster } from './cluster.ts';
 import type { Context } from './context.ts';
 import { log } from './log.ts';
+import { noticePlainRun } from './plain-run.ts';
 import { deleteInitFile, isStartedByAgent, startServer } from './server-process.ts';
 
 /** After that time, the scheduler evidently does not promote the successor. */
@@ -33,6 +34,7 @@ function planRecovery(context: Context, reading: Reading, domain: number): 'cut'
 export async function launch(context: Context): Promise<void> {
   const { instance, run } = context;
   run.update({ expectsServer: false });
+  noticePlainRun(instance);
   const stamp = readStamp(instance);
   if (stamp === undefined || classifyData(instance) !== 'own') return;
   if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
@@ -43,7 +45,7 @@ export async function launch(context: Context): Promise<void> {
   if (recovery === 'wait') return;
 
   // Only the first recovery may cut. The server refuses that if the log ends with a statement such as `CREATE TABLE`.
-  if (stamp.wasPrimary) writeStamp(instance, { ...stamp, wasPrimary: undefined });
+  writeStamp(instance, { ...stamp, wasPrimary: undefined, checkpoints: undefined });
   if (recovery === 'cut')
     log(instance, 'the recovery cuts the unfinished transactions, because a successor runs');
   await startServer(context, stamp, { cuts: recovery === 'cut' });

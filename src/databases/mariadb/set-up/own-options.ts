@@ -1,12 +1,13 @@
 /** The file of options that the set-up owns. The agent passes the same options itself, so the file is for a start by hand. */
+
 import { join } from 'node:path';
 import { listFolder, readText, writeDurably } from '../../../agents/files.ts';
+import { OPTIONS_FILE } from '../../../core/mariadb/files.ts';
 import { FIXED_OPTIONS, type Options } from '../../../core/mariadb/server-options.ts';
 import { findIncludedFolder, listIncludedFolders, parseOptions } from '../../mariadb-common/options.ts';
 
 /** MariaDB reads the files of a folder by their names, and the last value counts. */
-export const locateOwnFile = (mainFile: string): string =>
-  join(findIncludedFolder(mainFile), 'zz-pacemaker-replication.cnf');
+export const locateOwnFile = (mainFile: string): string => join(findIncludedFolder(mainFile), OPTIONS_FILE);
 
 const HEADER = [
   '# "crm script run mariadb" writes this file. Put your own settings into another one.',

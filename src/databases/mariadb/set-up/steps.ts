@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { measureDisk, readText } from '../../../agents/files.ts';
 import { expectDefined } from '../../../core/base/assert.ts';
+import { STAMP_FILE } from '../../../core/mariadb/files.ts';
 import { listRefusedOptions } from '../../../core/mariadb/server-options.ts';
 import type { Mark } from '../../../core/replication/position.ts';
 import type { Job, ServerFacts, Step } from '../../job.ts';
@@ -16,7 +17,6 @@ import {
   listDataEntries,
   REPLACE_FILE,
   readStamp,
-  STAMP_FILE,
 } from '../data-folder.ts';
 import type { Instance } from '../instance.ts';
 import { measureEntries } from '../new-copy/exchange.ts';
