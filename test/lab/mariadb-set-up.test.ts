@@ -113,7 +113,7 @@ async function checkFirstRun(hosts: Hosts): Promise<void> {
 async function checkNewNode(hosts: Hosts): Promise<void> {
   await hosts.execute('node3', 'crm cluster join -y -c node1');
   await followRemedies(hosts, await run(hosts, 'crm script run mariadb', { expected: 1 }), 'sed');
-  await run(hosts, 'crm script run mariadb');
+  assert.doesNotMatch(await run(hosts, 'crm script run mariadb'), /has failed/);
   await expectOrders(hosts, hosts.names, 1000);
   assert.equal(await hosts.succeeds('node3', 'systemctl is-enabled mariadb'), false);
 
@@ -148,7 +148,8 @@ async function checkBackup(hosts: Hosts): Promise<void> {
   await hosts.execute('node3', `${backup} --backup --user=mysql 2>&1 && ${backup} --prepare 2>&1`);
   await query(hosts, 'node1', 'DELETE FROM sales.orders WHERE id > 10');
 
-  await hosts.execute('node3', 'crm -w --force resource stop mariadb');
+  // The server of the package has run on node3 at its join.
+  await hosts.execute('node3', 'crm -w resource cleanup mariadb && crm -w --force resource stop mariadb');
   await hosts.execute(
     'node3',
     'mv /var/lib/mysql /var/lib/mysql.before && mariadb-backup --copy-back --target-dir=/var/tmp/backup 2>&1',

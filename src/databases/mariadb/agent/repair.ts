@@ -4,8 +4,15 @@ import { uptime } from 'node:os';
 import { beginJob, endJob, isRunning } from '../../../agents/background-job.ts';
 import type { Report } from '../../../core/mariadb/report.ts';
 import { listRecordedNodes } from '../../../core/replication/record.ts';
-import { AFTER_FAILED_REPAIR, formatState, readCopyState, SCORES } from '../../../core/replication/states.ts';
+import {
+  AFTER_FAILED_REPAIR,
+  formatState,
+  NO_PASSWORD,
+  readCopyState,
+  SCORES,
+} from '../../../core/replication/states.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
+import { readSideFile } from '../side-files.ts';
 import {
   createReport,
   findOwnAddress,
@@ -106,6 +113,10 @@ export async function requestRepair(
   { report, primary, reason, mayBegin }: Request,
 ): Promise<void> {
   const { instance, cluster, run, node } = context;
+
+  // A new node waits for the set-up. Failed attempts would delay its copy by minutes after that.
+  if (readSideFile(instance, 'secret') === undefined)
+    return publish(context, { report, score: SCORES.never, state: formatState('hindered', NO_PASSWORD) });
 
   // The relay log of the standby can have the only second copy of confirmed commits. The primary drops it at its next monitor.
   const isRecorded = reading.record !== undefined && listRecordedNodes(reading.record).includes(node);
