@@ -201,7 +201,7 @@ test('a result keeps the failures of its release, and not those of an earlier on
 test('a page is read by the job for the manual, and by the jobs whose tests name it', () => {
   const gate = listReleaseJobs(1).filter(({ isGate }) => isGate);
   const listReaders = page => gate.filter(({ readsPage }) => readsPage?.(page)).map(({ name }) => name);
-  assert.deepEqual(listReaders('CHANGELOG.md'), ['manual']);
+  assert.deepEqual(listReaders('CHANGELOG.md'), ['manual', 'lab/postgresql-upgrade']);
   assert.deepEqual(listReaders('docs/internals/formats.md'), ['tests', 'manual']);
   assert.ok(listReaders('docs/internals/checkers.md').includes('tests'), 'named by a template');
 

@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
 import { readParts } from './manual.ts';
-import { ADDRESS, createCluster, DATA, formatOptionFile, NEEDED_FILES, SMALL_SERVER } from './mariadb.ts';
+import { createCluster, DATA, formatOptionFile, NEEDED_FILES, SMALL_SERVER } from './mariadb.ts';
+
+const ADDRESS = '10.77.0.105';
 
 /** An overlay cannot rename a folder of the machine. */
 const INSTALL = `set -e; ${formatOptionFile('98-small', [...SMALL_SERVER, 'innodb-use-native-aio=0'])}

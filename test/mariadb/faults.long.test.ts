@@ -83,6 +83,44 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     assert.equal(standby.state, `waiting: ${primary.name} was restored or promoted by hand`);
   });
 
+  test('a primary whose binary log is reset keeps its commits, and the replica gets a new copy', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    await site.notify('pre-stop', { stop: standby }, [primary]);
+    await standby.perform('stop');
+    await primary.query('RESET MASTER');
+    await primary.order(30);
+
+    assert.equal(await primary.monitor(), 9);
+    await primary.recover();
+    await standby.perform('start');
+    assert.equal(await site.elect(), primary);
+    await site.assertWhole();
+    assert.equal(standby.copyCount, 1);
+  });
+
+  test('with strict, waiting commits fail if the only replica needs a new copy', async context => {
+    const site = await createSite(context, { parameters: { strict: 'true' } });
+    const { primary, standby } = site;
+    await standby.crash();
+    standby.reinstall();
+    await site.monitorUntil(() => site.standby === undefined);
+    const { outcome } = await primary.beginOrder();
+
+    await standby.perform('start');
+    await site.monitorUntil(() => standby.report.copyRequest !== undefined, [standby]);
+    assert.equal(await primary.monitor(), 9);
+    await primary.recover();
+    assert.equal(await outcome, 'failed');
+
+    assert.equal(await site.elect(), primary);
+    assert.equal(primary.state, 'primary: commits wait for a standby');
+    await assert.rejects(primary.order(), /read.only/i);
+    await site.settle();
+    await primary.order(3);
+    await site.assertWhole();
+  });
+
   test('a stale copy is not promoted, and the lone primary returns', async context => {
     const site = await createSite(context);
     const { primary, standby } = site;

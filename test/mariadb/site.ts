@@ -250,6 +250,11 @@ export class Host {
     await this.perform('stop');
   }
 
+  /** As the cluster does after a failed monitor of the primary. */
+  async recover() {
+    for (const action of ['demote', 'stop', 'start']) await this.perform(action);
+  }
+
   async losePower() {
     await killServer(this.runFolder.state.server);
     this.runFolder.clear();

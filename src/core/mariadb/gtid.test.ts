@@ -8,6 +8,7 @@ import {
   hasTransaction,
   parseGtids,
   toPosition,
+  toState,
 } from './gtid.ts';
 
 const place = state => toPosition(7, parseGtids(state));
@@ -19,6 +20,10 @@ test('each server_id of the domain is a timeline, in the order of the transactio
     timeline: { id: 20, begin: 11 },
     lsn: 16,
   });
+});
+
+test('a position gives its state back', () => {
+  assert.equal(formatGtids(toState(place('7-20-15,7-30-10'))), '7-30-10,7-20-15');
 });
 
 test('a successor holds the transactions of its former primary only up to its promotion', () => {

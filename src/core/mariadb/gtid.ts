@@ -4,7 +4,7 @@
  * The domain names the database. Each promotion takes a new `server_id`, so each id is a timeline. A server keeps the last GTID of each id
  * as its *state*, so that state is its whole history. A position counts transactions: it is the number of the next one.
  */
-import type { Position, Timeline } from '../replication/position.ts';
+import { listTimelines, type Position, type Timeline } from '../replication/position.ts';
 
 export interface Gtid {
   readonly domain: number;
@@ -48,6 +48,16 @@ export function toPosition(domain: number, state: readonly Gtid[]): Position {
     timeline: timelines.at(-1) ?? NO_TIMELINE,
     lsn: (lastGtids.at(-1)?.sequence ?? 0) + 1,
   };
+}
+
+/** The reverse of `toPosition`. */
+export function toState(position: Position): readonly Gtid[] {
+  const timelines = listTimelines(position);
+  return timelines.map(({ id }, i) => ({
+    domain: Number(position.system),
+    serverId: id,
+    sequence: (timelines[i + 1]?.begin ?? position.lsn) - 1,
+  }));
 }
 
 /**

@@ -23,7 +23,7 @@ import { deleteSideFile, readSideFile } from './side-files.ts';
 export interface Stamp {
   /** The GTID domain. */
   readonly domain: number;
-  /** The data have no binary log yet. The next start begins one with these GTIDs. */
+  /** The next start begins a new binary log with these GTIDs. */
   readonly initialState?: string | undefined;
   /** The server was promoted, and has not been demoted or started since. */
   readonly wasPrimary?: boolean | undefined;

@@ -13,6 +13,8 @@ interface SideFiles {
   readonly mark: Mark;
   /** A new copy is complete, and takes the place of the data. `isOwn`: the agent has written the old data. */
   readonly exchange: { readonly phase: 'keeping' | 'arriving'; readonly isOwn: boolean };
+  /** The primary is restarted for the new copy of its only standby. */
+  readonly 'awaits-copy': true;
   /** The old data of the last new copy. */
   readonly kept: { readonly folder: string; readonly isOwn: boolean };
 }

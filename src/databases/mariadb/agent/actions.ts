@@ -10,7 +10,7 @@ import { waitUntil } from '../../../system/wait-until.ts';
 import { Client, ERRORS, Refusal, Silence } from '../client.ts';
 import { isDiskFull } from '../data-folder.ts';
 import { createReport, findPrimary, moveMark, publish, readCluster } from './cluster.ts';
-import { type Context, isPromoted } from './context.ts';
+import { type Context, isPromoted, ServerFault } from './context.ts';
 import { endDonors } from './donors.ts';
 import { awaitOpening, hasSuccessor, launch } from './launch.ts';
 import { drain } from './link.ts';
@@ -38,9 +38,6 @@ const INVITATION_PATIENCE_MS = 5000;
 
 const STARTED_OUTSIDE = 'MariaDB was started outside of the cluster';
 const UNFINISHED = 'a promotion or a demotion was interrupted';
-
-/** The server accepts writes, although the agent has not promoted it. */
-class StrayPrimary extends Error {}
 
 const isHung = ({ run }: Context): boolean =>
   uptime() > (run.state?.silentSince ?? Number.POSITIVE_INFINITY) + HANG_SECONDS;
@@ -73,7 +70,7 @@ async function tendServer(context: Context, occasion: Occasion): Promise<void> {
   if (isPromoted(context)) return await tendPrimary(context, client, occasion);
 
   if ((await readReplicaFacts(context, client)).isWritable)
-    throw new StrayPrimary('MariaDB accepts writes, although the cluster has not promoted it');
+    throw new ServerFault('MariaDB accepts writes, although the cluster has not promoted it');
   await tendReplica(context, client, occasion);
 }
 
@@ -245,7 +242,7 @@ async function monitor(context: Context): Result {
   // A failure that the cluster ignores must not end the notifications.
   if (error === undefined && run.state?.isOpen) run.write('open', '');
   const failed = isPromoted(context) ? OCF.failedPromoted : OCF.unknownError;
-  if (error instanceof StrayPrimary) return fail(context, [failed, error.message]);
+  if (error instanceof ServerFault) return fail(context, [failed, error.message]);
   if (isHung(context)) return fail(context, [failed, `MariaDB has not answered for ${HANG_SECONDS} s`]);
 
   // Without a successor, a primary that can still read is better than none.

@@ -2,6 +2,7 @@ import type { Leader } from '../../../agents/background-job.ts';
 import type { ClusterLink } from '../../../agents/cluster-link.ts';
 import { StateFolder } from '../../../agents/state-folder.ts';
 import type { Gtid } from '../../../core/mariadb/gtid.ts';
+import type { Position } from '../../../core/replication/position.ts';
 import type { Instance } from '../instance.ts';
 
 /** A value that is too costly for each monitor. */
@@ -41,6 +42,10 @@ interface RunState {
   readonly generation?: number | undefined;
   /** The promotion has reached its end. */
   readonly isServing?: boolean;
+  /** The position after the commit of that promotion. */
+  readonly promotedAt?: Position;
+  /** The primary is read-only until it has a standby: see `strict-copy.ts`. */
+  readonly waitsForCopy?: boolean;
   /** Replicas that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   /** Two earlier positions of the primary. */
@@ -86,3 +91,6 @@ export interface Context {
 }
 
 export const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
+
+/** Unlike any other error, this one fails the monitor: only a restart of the server helps. */
+export class ServerFault extends Error {}

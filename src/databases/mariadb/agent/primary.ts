@@ -11,10 +11,12 @@ import { createReport, moveMark, publish, type Reading, readCluster } from './cl
 import type { Context } from './context.ts';
 import { serveCopyRequests } from './donors.ts';
 import { logDecision } from './log.ts';
+import { checkHistory } from './lost-history.ts';
 import { commitProbe } from './probe-commit.ts';
 import { catchUp, HOLD_COMMITS, invite, type PrimaryFacts, readPrimaryFacts } from './semi-sync.ts';
 import { findUnsafeObjects, restoreSettings } from './settings.ts';
 import { type Choice, chooseStandby } from './standby-choice.ts';
+import { checkCopyIsPossible, endWaitForCopy } from './strict-copy.ts';
 
 export interface Occasion {
   /** A recurring monitor, for which no transition waits. */
@@ -102,14 +104,20 @@ async function tendMark(
   await publish(context, { report: moveMark(context, { ...local, position }, confirmed) });
 }
 
-function describeCommits(
-  { isStrict }: Context,
-  { record }: Reading,
-  { hasStranger }: PrimaryFacts,
-): string | undefined {
-  if (record?.standby !== undefined) return undefined;
-  if (hasStranger) return 'no synchronous standby, because a replica outside of the cluster confirms commits';
-  return isStrict ? COMMITS_WAIT : 'no synchronous standby';
+export function describePrimary(
+  { isStrict, run }: Context,
+  { record }: Pick<Reading, 'record'>,
+  facts: PrimaryFacts,
+): string {
+  if (!facts.isWritable && !run.state?.waitsForCopy)
+    return formatState('hindered', 'read_only is set on the primary');
+  if (record?.standby !== undefined) return formatState('primary');
+  if (facts.hasStranger)
+    return formatState(
+      'primary',
+      'no synchronous standby, because a replica outside of the cluster confirms commits',
+    );
+  return formatState('primary', isStrict ? COMMITS_WAIT : 'no synchronous standby');
 }
 
 /** Returns whether it has completed a change, after which another one can be due. */
@@ -151,6 +159,7 @@ async function tendStandby(
 }
 
 export async function tendPrimary(context: Context, client: Client, occasion: Occasion): Promise<void> {
+  checkHistory(context, await readPrimaryFacts(client));
   await restoreSettings(client);
   // The parameter can have changed.
   if (context.isStrict) await client.query(HOLD_COMMITS);
@@ -159,13 +168,12 @@ export async function tendPrimary(context: Context, client: Client, occasion: Oc
   for (let round = 1; round <= ROUNDS && (await tendStandby(context, client, reading, occasion)); round += 1)
     reading = await readCluster(context);
 
+  await endWaitForCopy(context, client, reading);
   const facts = await readPrimaryFacts(client);
-  const state = facts.isWritable
-    ? formatState('primary', describeCommits(context, reading, facts))
-    : formatState('hindered', 'read_only is set on the primary');
-  await publish(context, { state, score: SCORES.primary });
+  await publish(context, { state: describePrimary(context, reading, facts), score: SCORES.primary });
   if (!occasion.isMonitor) return;
 
+  checkCopyIsPossible(context, reading, facts);
   await attempt(() => serveCopyRequests(context, reading));
   await attempt(async () => publish(context, { unsafeObjects: await findUnsafeObjects(context, client) }));
   await attempt(() => tendMark(context, client, reading, facts));

@@ -5,39 +5,21 @@ import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { planPromotion } from '../../../core/replication/decision.ts';
 import { listTimelines, type Position } from '../../../core/replication/position.ts';
 import { createRecordWrite, formatRecord } from '../../../core/replication/record.ts';
-import { formatState, SCORES } from '../../../core/replication/states.ts';
-import { waitUntil } from '../../../system/wait-until.ts';
-import { AGENT_USER, type Client, ERRORS, Refusal } from '../client.ts';
+import { SCORES } from '../../../core/replication/states.ts';
+import { type Client, Refusal } from '../client.ts';
 import { drawId, readStamp, writeStamp } from '../data-folder.ts';
 import { changeAccounts } from './accounts.ts';
 import { publish, readCluster } from './cluster.ts';
 import type { Context } from './context.ts';
 import { drain } from './link.ts';
 import { log } from './log.ts';
-import { announceStandby } from './primary.ts';
+import { announceStandby, describePrimary } from './primary.ts';
 import { commitProbe } from './probe-commit.ts';
 import { observeReplica } from './replica.ts';
 import { HOLD_COMMITS, RELEASE_COMMITS, readPrimaryFacts } from './semi-sync.ts';
+import { admitWrites, endSessions } from './sessions.ts';
 import { chooseStandby } from './standby-choice.ts';
-
-const SELECT_CLIENTS = `SELECT id FROM information_schema.processlist
-WHERE user NOT IN ('system user', 'event_scheduler', '${AGENT_USER}') AND command NOT IN ('Binlog Dump', 'Daemon', 'Slave_IO', 'Slave_SQL')`;
-
-/** A large transaction takes longer for its rollback, but cannot commit any more. */
-const KILL_PATIENCE_MS = 2000;
-
-/** A session keeps the `transaction_read_only` of its begin. No commit may be waiting: its whole group would be confirmed (rule 9). */
-async function endSessions(client: Client): Promise<void> {
-  const listIds = async (): Promise<readonly number[]> =>
-    (await client.query<readonly { readonly id: number }[]>(SELECT_CLIENTS)).map(({ id }) => id);
-
-  const ids = await listIds();
-  for (const id of ids)
-    await client.query(`KILL CONNECTION ${id}`).catch((error: unknown) => {
-      if (!(error instanceof Refusal && error.errno === ERRORS.unknownThread)) throw error;
-    });
-  await waitUntil(async () => !(await listIds()).some(id => ids.includes(id)), KILL_PATIENCE_MS);
-}
+import { mustWaitForCopy } from './strict-copy.ts';
 
 function drawServerId(position: Position): number {
   const id = drawId();
@@ -98,19 +80,20 @@ export async function promoteServer(context: Context, client: Client): Promise<v
   ]);
   await commitProbe(client);
 
-  await client.query('SET GLOBAL TRANSACTION READ WRITE');
-  await endSessions(client);
-  await client.query([...(context.isStrict ? [HOLD_COMMITS] : []), 'SET GLOBAL read_only = OFF']);
-  run.update({ isServing: true });
+  if (context.isStrict) await client.query(HOLD_COMMITS);
+  const waitsForCopy = mustWaitForCopy(context, reading);
+  if (!waitsForCopy) await admitWrites(client);
+
+  const primaryFacts = await readPrimaryFacts(client);
+  run.update({ isServing: true, waitsForCopy, promotedAt: primaryFacts.position });
 
   // The replicas connect in the notification after this action, so the first monitor can enter the standby.
-  const { node } = await chooseStandby(
-    context,
-    { ...reading, record },
-    { facts: await readPrimaryFacts(client) },
-  );
+  const { node } = await chooseStandby(context, { ...reading, record }, { facts: primaryFacts });
   await announceStandby(context, client, reading, node);
-  await publish(context, { state: formatState('primary', 'no synchronous standby'), score: SCORES.primary });
+  await publish(context, {
+    state: describePrimary(context, { record }, primaryFacts),
+    score: SCORES.primary,
+  });
 }
 
 /** Waits for the running commits, and holds back all others, also those of root. Returns the statement that ends this. */

@@ -52,9 +52,8 @@ export const listRelayFiles = (instance: Instance): readonly string[] =>
  */
 function prepareLogs(instance: Instance, { initialState }: Stamp): void {
   const { data } = instance;
-  const isFormerHistory = (name: string): boolean =>
-    initialState !== undefined && [BINARY_LOG, RELAY_LOG].some(log => name.startsWith(`${log}.`));
-  const outdated = [...Object.values(LINK_FILES), NEW_FOLDER, ...listFolder(data).filter(isFormerHistory)];
+  const formerRelayFiles = initialState === undefined ? [] : listRelayFiles(instance);
+  const outdated = [...Object.values(LINK_FILES), NEW_FOLDER, ...formerRelayFiles];
   for (const name of outdated) deleteDurably(join(data, name));
 
   const relayFiles = listRelayFiles(instance);
@@ -78,7 +77,11 @@ export const deleteInitFile = (context: Context): void => rmSync(locateInitFile(
 /** These statements need no login, and run before the first client. */
 function writeInitFile(context: Context, { initialState }: Stamp): void {
   const { instance } = context;
-  const history = initialState === undefined ? [] : [`SET GLOBAL gtid_binlog_state = ${quote(initialState)}`];
+  // The crash recovery still needs the former binary log, so only the running server deletes it.
+  const history =
+    initialState === undefined
+      ? []
+      : ['RESET MASTER', `SET GLOBAL gtid_binlog_state = ${quote(initialState)}`];
   const statements = [
     ...SESSION_STATEMENTS,
     ...history,
