@@ -111,12 +111,17 @@ function judge(
   if (course.kind === 'conflict') return { score: never, state: formatState('conflict', course.reason) };
   if (!local.hasRoom) return { score: never, state: formatState('hindered', 'its disk is full') };
 
-  // Its relay log can have confirmed commits.
-  if (local.state !== 'standby')
+  if (local.state === 'empty')
     return {
       score: never,
-      state: formatState('waiting', `${local.node} cannot apply its relay log, or its data are given up`),
+      state: formatState(
+        'waiting',
+        `the data of ${local.node} are given up, and there is no primary to copy`,
+      ),
     };
+  // Its relay log can have confirmed commits.
+  if (local.state !== 'standby')
+    return { score: never, state: formatState('waiting', `${local.node} cannot apply its relay log`) };
 
   const promotion = planPromotion(view);
   const recorded = record?.primary === local.node ? SCORES.stoppedPrimary : SCORES.recorded;
