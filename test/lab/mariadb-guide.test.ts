@@ -42,8 +42,8 @@ testOnHosts(
     assert.deepEqual(parts, []);
     await query(hosts, 'INSERT INTO orders VALUES (3)');
     for (const node of hosts.names) {
-      const hasAllOrders = async () =>
-        (await hosts.execute(node, 'mariadb -BN -e "SELECT COUNT(*) FROM shop.orders"')).trim() === '3';
+      const hasAllOrders = () =>
+        hosts.succeeds(node, 'mariadb -BN -e "SELECT COUNT(*) FROM shop.orders" | grep -qx 3');
       await waitUntil(`${node} has the orders of the backup, and the new one`, hasAllOrders);
     }
   },

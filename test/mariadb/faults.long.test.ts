@@ -121,6 +121,29 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     await site.assertWhole();
   });
 
+  test('the agent gets its account back after a dump of another server has deleted it', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    const deleteAccounts = "DELETE FROM mysql.global_priv WHERE User LIKE 'pacemaker%'";
+    await primary.query(`${deleteAccounts}; FLUSH PRIVILEGES`);
+    await primary.order(3);
+    assert.equal(await primary.monitor(), 8);
+    assert.match(primary.state, /^primary/);
+    await site.assertWhole();
+
+    const root = await standby.connect('root');
+    await root.query(
+      `SET SESSION TRANSACTION READ WRITE; SET sql_log_bin = OFF; ${deleteAccounts}; FLUSH PRIVILEGES; SET PASSWORD = PASSWORD('unknown')`,
+    );
+    await root.end();
+    assert.equal(await standby.monitor(), 0);
+    standby.backdate('silentSince', 60);
+    assert.equal(await standby.monitor(), 1);
+    await standby.perform('stop');
+    await standby.perform('start');
+    await site.monitorUntil(() => standby.state === 'synchronous standby');
+  });
+
   test('a stale copy is not promoted, and the lone primary returns', async context => {
     const site = await createSite(context);
     const { primary, standby } = site;

@@ -1,6 +1,6 @@
 /** The faults of a new copy, with real servers. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { listFolder } from '../../src/agents/files.ts';
@@ -25,6 +25,23 @@ describe('a new copy of MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => 
     await standby.perform('stop');
     writeSideFile(standby.instance, 'secret', secret);
     await standby.perform('start');
+    await site.assertWhole();
+  });
+
+  test('a replica gets a new copy if a person has deleted the present binary log of the primary', async context => {
+    const site = await createSite(context);
+    const { primary, standby } = site;
+    await site.notify('pre-stop', { stop: standby }, [primary]);
+    await standby.perform('stop');
+    await site.notify('post-stop', { stop: standby }, [primary]);
+
+    for (const name of listFolder(primary.instance.data).filter(name => /^pacemaker-bin\.0/.test(name)))
+      rmSync(join(primary.instance.data, name));
+    await primary.order(3);
+    assert.equal(await primary.monitor(), 9);
+    await primary.recover();
+    await standby.perform('start');
+    assert.equal(await site.elect(), primary);
     await site.assertWhole();
   });
 
@@ -58,12 +75,8 @@ describe('a new copy of MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => 
     await site.notify('post-stop', { stop: standby }, [primary]);
 
     await primary.order(3);
-    await site.monitorUntil(async () => {
-      await primary.query(
-        'FLUSH NO_WRITE_TO_BINLOG BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY',
-      );
-      return !existsSync(join(primary.instance.data, 'pacemaker-bin.000002'));
-    });
+    await primary.query('FLUSH NO_WRITE_TO_BINLOG BINARY LOGS');
+    rmSync(join(primary.instance.data, 'pacemaker-bin.000001'));
     await standby.perform('start');
     await site.assertWhole();
     assert.equal(standby.copyCount, 1);

@@ -21,5 +21,5 @@ for (const [rule, { test: title, failure }] of Object.entries(REMOVED_RULES))
     });
 
     assert.equal(status, 1, stdout + stderr);
-    assert.match(stdout, failure);
+    assert.match(stdout + stderr, failure);
   });

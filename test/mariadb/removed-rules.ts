@@ -37,8 +37,8 @@ export const REMOVED_RULES = {
   },
   6: {
     file: 'databases/mariadb/data-folder.ts',
-    from: 'const domain = drawId();',
-    to: 'const domain = 1;',
+    from: 'domain = drawId()',
+    to: 'domain = 1',
     test: 'rule 6: tables',
     failure: /the domain names the database/,
   },

@@ -51,7 +51,7 @@ function installOnce() {
   installedFolder = mkdtempSync(join(tmpdir(), 'mariadb-new-'));
   process.on('exit', () => rmSync(installedFolder, { recursive: true }));
 
-  writeFileSync(join(installedFolder, 'my.cnf'), `[mysqld]\n${SMALL_SERVER}\n`);
+  writeFileSync(join(installedFolder, 'my.cnf'), `[mysqld]\n${SMALL_SERVER}\ntmpdir=${installedFolder}\n`);
   const words = [
     `--defaults-file=${installedFolder}/my.cnf`,
     `--datadir=${installedFolder}/data`,

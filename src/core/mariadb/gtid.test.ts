@@ -48,6 +48,6 @@ test('the relay log extends a position only on its present timeline', () => {
 });
 
 test('a backup has the earlier timelines of its source, and ends with its own GTID', () => {
-  const state = findStateOfBackup(parseGtids('7-20-99,7-40-5,7-30-10'), parseGtids('7-20-50'));
+  const state = findStateOfBackup(parseGtids('7-20-99,7-40-5,7-30-10'), parseGtids('3-1-66,7-20-50'));
   assert.equal(formatGtids(state), '7-40-5,7-30-10,7-20-50');
 });

@@ -77,5 +77,8 @@ export function findStateOfBackup(sourceState: readonly Gtid[], reached: readonl
     reached.some(
       end => end.domain === gtid.domain && !isSameWriter(end, gtid) && gtid.sequence < end.sequence,
     );
-  return [...sortBySequence(sourceState.filter(isEarlier)), ...reached];
+
+  // A backup also names the domains of former databases. No binary log has them, so another replica could not follow this copy.
+  const isLogged = ({ domain }: Gtid): boolean => sourceState.some(gtid => gtid.domain === domain);
+  return [...sortBySequence(sourceState.filter(isEarlier)), ...reached.filter(isLogged)];
 }

@@ -25,6 +25,12 @@ export class Refusal extends Error {
 
 export const ERRORS = { tooManyConnections: 1040, unknownThread: 1094 } as const;
 
+/** A wrong password, a missing account, and a locked one. */
+const DENIALS = [1045, 1130, 1698, 4151];
+
+export const isDenial = (error: unknown): boolean =>
+  error instanceof Refusal && DENIALS.includes(error.errno ?? 0);
+
 /** Nothing that the agent does is logged, unless it says so. The other values do not depend on the settings of the administrator. */
 export const SESSION_STATEMENTS = [
   "SET SESSION sql_log_bin = OFF, sql_mode = '', autocommit = ON, max_statement_time = 0, lock_wait_timeout = 3, innodb_lock_wait_timeout = 1, sql_select_limit = DEFAULT",
@@ -67,15 +73,25 @@ export class Client implements Disposable {
   }
 
   static async open(instance: Instance, timeoutMs = ANSWER_MS): Promise<Client> {
-    const password = derivePassword(instance, 'agent');
+    return Client.openAs(
+      instance,
+      { user: AGENT_USER, password: derivePassword(instance, 'agent') },
+      timeoutMs,
+    );
+  }
+
+  static async openAs(
+    instance: Instance,
+    account: { readonly user: string; readonly password?: string },
+    timeoutMs = ANSWER_MS,
+  ): Promise<Client> {
     // The actions of a failover on the crashed node need no connection, and are sooner done without the library.
     const { createConnection } = await import('mariadb');
     const socket = connect(instance.socket);
     const login = createConnection({
       // The library closes a socket only by `destroy`: see below.
       stream: use => use(undefined, socket),
-      user: AGENT_USER,
-      password,
+      ...account,
       connectTimeout: 0,
       multipleStatements: true,
       bigIntAsNumber: true,

@@ -5,7 +5,7 @@
  * semi-synchronous link (rule 2). All other replicas share one for links that confirm nothing.
  */
 import type { Report } from '../../../core/mariadb/report.ts';
-import { AGENT_USER, type Client, quote } from '../client.ts';
+import { AGENT_USER, Client, isDenial, quote } from '../client.ts';
 import type { Instance } from '../instance.ts';
 import { derivePassword } from '../side-files.ts';
 
@@ -32,17 +32,33 @@ export const listInvited = (accounts: readonly Account[]): readonly string[] => 
   ),
 ];
 
-/**
- * A new password for root, or a restored dump of the accounts, then changes nothing. A former primary must also admit no replica: that
- * one would fetch transactions which the successor lacks.
- */
-export const listStartStatements = (instance: Instance): readonly string[] => [
-  `DELETE FROM mysql.global_priv WHERE ${IS_FOR_REPLICATION}`,
-  'FLUSH PRIVILEGES',
+const listOwnAccountStatements = (instance: Instance): readonly string[] => [
   `CREATE OR REPLACE USER ${AGENT_USER}@localhost IDENTIFIED BY ${quote(derivePassword(instance, 'agent'))} PASSWORD EXPIRE NEVER`,
   // This includes the spare connection, which the waiting commits of the clients cannot use up (rule 9).
   `GRANT ALL ON *.* TO ${AGENT_USER}@localhost WITH GRANT OPTION`,
 ];
+
+/** A former primary must admit no replica: that one would fetch transactions which the successor lacks. */
+export const listStartStatements = (instance: Instance): readonly string[] => [
+  `DELETE FROM mysql.global_priv WHERE ${IS_FOR_REPLICATION}`,
+  'FLUSH PRIVILEGES',
+  ...listOwnAccountStatements(instance),
+];
+
+/**
+ * A dump of all databases of another server deletes the account of the agent, which could then release no waiting commit. Root can
+ * usually log in through the socket, and creates it again. If root has a password, only a restart does.
+ */
+export async function logIn(instance: Instance): Promise<Client> {
+  try {
+    return await Client.open(instance);
+  } catch (error) {
+    if (!isDenial(error)) throw error;
+    using root = await Client.openAs(instance, { user: 'root' }).catch(() => Promise.reject(error));
+    await root.query(listOwnAccountStatements(instance));
+    return await Client.open(instance);
+  }
+}
 
 export const listWantedAccounts = (
   peers: readonly Report[],

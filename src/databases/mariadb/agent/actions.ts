@@ -7,8 +7,9 @@ import { OCF } from '../../../core/model/operation-status.ts';
 import type { Position } from '../../../core/replication/position.ts';
 import { formatState } from '../../../core/replication/states.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { Client, ERRORS, Refusal, Silence } from '../client.ts';
+import { ERRORS, isDenial, Refusal, Silence } from '../client.ts';
 import { isDiskFull } from '../data-folder.ts';
+import { logIn } from './accounts.ts';
 import { createReport, findPrimary, moveMark, publish, readCluster } from './cluster.ts';
 import { type Context, isPromoted, ServerFault } from './context.ts';
 import { endDonors } from './donors.ts';
@@ -48,10 +49,11 @@ const isHalfPromoted = (context: Context): boolean => isPromoted(context) && !co
 const listPlannedNodes = ({ readMeta }: Context, operation: string): readonly string[] =>
   readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
 
-/** Clients with all privileges can also take the spare connection. If their commits wait for a lost standby, only a restart ends that. */
+/** Whether the agent cannot reach the server, and only a restart would end that. */
 async function isSilence(context: Context, error: unknown): Promise<boolean> {
-  if (error instanceof Silence) return true;
+  if (error instanceof Silence || isDenial(error)) return true;
 
+  // Clients with all privileges can also take the spare connection, while their commits wait for a lost standby.
   const isFull = error instanceof Refusal && error.errno === ERRORS.tooManyConnections;
   if (!isFull || !isPromoted(context)) return false;
   const { record, peers } = await readCluster(context);
@@ -63,9 +65,7 @@ async function isSilence(context: Context, error: unknown): Promise<boolean> {
 
 async function tendServer(context: Context, occasion: Occasion): Promise<void> {
   const { instance, run } = context;
-  using client = run.state?.isOpen
-    ? await Client.open(instance)
-    : await awaitOpening(context, OPENING_PATIENCE_MS);
+  using client = run.state?.isOpen ? await logIn(instance) : await awaitOpening(context, OPENING_PATIENCE_MS);
   if (client === undefined) return await publishStart(context);
   if (isPromoted(context)) return await tendPrimary(context, client, occasion);
 
@@ -75,7 +75,7 @@ async function tendServer(context: Context, occasion: Occasion): Promise<void> {
 }
 
 /**
- * Returns the error, if there is one. A refused login, a slow query or a silent cluster is no reason to restart the database: the next
+ * Returns the error, if there is one. A refused statement, a slow query or a silent cluster is no reason to restart the database: the next
  * monitor tries again.
  */
 async function tend(context: Context, occasion: Occasion = {}): Promise<unknown> {
@@ -115,7 +115,7 @@ async function endWrites(context: Context): Promise<void> {
 
   try {
     if (server === undefined || isHung(context)) throw new Error('it does not answer');
-    using client = await Client.open(instance);
+    using client = await logIn(instance);
     const position = await demoteServer(context, client);
 
     // A server that a person has started does not use the domain of the database.
@@ -174,7 +174,7 @@ async function promote(context: Context): Result {
   if (isHalfPromoted(context)) throw new Error(UNFINISHED);
   if (isPromoted(context)) return OCF.ok;
 
-  using client = await Client.open(context.instance);
+  using client = await logIn(context.instance);
   await promoteServer(context, client);
   return OCF.ok;
 }
@@ -243,7 +243,8 @@ async function monitor(context: Context): Result {
   if (error === undefined && run.state?.isOpen) run.write('open', '');
   const failed = isPromoted(context) ? OCF.failedPromoted : OCF.unknownError;
   if (error instanceof ServerFault) return fail(context, [failed, error.message]);
-  if (isHung(context)) return fail(context, [failed, `MariaDB has not answered for ${HANG_SECONDS} s`]);
+  if (isHung(context))
+    return fail(context, [failed, `MariaDB has not answered the agent for ${HANG_SECONDS} s`]);
 
   // Without a successor, a primary that can still read is better than none.
   const isFull = isPromoted(context) && isDiskFull(instance);
@@ -305,7 +306,7 @@ async function notify(context: Context): Result {
   else if (event === 'pre-promote')
     await attempt(async () => {
       // The end of a link to a lost host takes a second. Now all replicas spend it at once.
-      using client = await Client.open(instance);
+      using client = await logIn(instance);
       await drain(context, client, 0);
     });
   return OCF.ok;

@@ -159,7 +159,7 @@ async function tendStandby(
 }
 
 export async function tendPrimary(context: Context, client: Client, occasion: Occasion): Promise<void> {
-  checkHistory(context, await readPrimaryFacts(client));
+  await checkHistory(context, client);
   await restoreSettings(client);
   // The parameter can have changed.
   if (context.isStrict) await client.query(HOLD_COMMITS);

@@ -22,6 +22,7 @@ import { drawId, NEW_FOLDER, type Stamp, writeOwnFile } from '../data-folder.ts'
 import { type Instance, selectOptionFile } from '../instance.ts';
 import { readConfiguredOptions, spawnProgram } from '../programs.ts';
 import { listStartStatements } from './accounts.ts';
+import { pruneIndex } from './binary-logs.ts';
 import type { Context } from './context.ts';
 import { CREATE_PROBE_TABLE } from './probe-commit.ts';
 
@@ -56,6 +57,7 @@ function prepareLogs(instance: Instance, { initialState }: Stamp): void {
   const outdated = [...Object.values(LINK_FILES), NEW_FOLDER, ...formerRelayFiles];
   for (const name of outdated) deleteDurably(join(data, name));
 
+  pruneIndex(instance);
   const relayFiles = listRelayFiles(instance);
   writeOwnFile(instance, `${RELAY_LOG}.index`, relayFiles.map(name => `./${name}\n`).join(''));
 
