@@ -194,6 +194,8 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
 
     assert.equal(await site.elect(), standby);
     await site.assertWhole();
+    assert.ok(existsSync(`${primary.instance.data}.replaced-1/mysql`));
+    assert.equal(primary.attributes.get('db-kept'), undefined, 'the health does not name a new installation');
     assert.equal(
       await primary.readValue('SELECT COUNT(*) FROM shop.older'),
       1,

@@ -11,6 +11,7 @@ import {
   RESERVE_BYTES,
 } from '../../../agents/files.ts';
 import { keepAside, locateKeptData } from '../../kept-data.ts';
+import { hasOwnTables } from '../../mariadb-common/data-files.ts';
 import { run } from '../../programs.ts';
 import { isGivenUp, listDataEntries, NEW_FOLDER, readStamp } from '../data-folder.ts';
 import type { Instance } from '../instance.ts';
@@ -73,7 +74,10 @@ export function continueExchange(instance: Instance): boolean {
   if (exchange.phase === 'keeping') {
     const { keptFolder: folder } = locateKeptData(data);
     keepAside(data, listDataEntries(instance));
-    if (existsSync(folder)) writeSideFile(instance, 'kept', { folder, isOwn: exchange.isOwn });
+
+    // The health names that folder. Nobody misses a new installation.
+    const isWorthNaming = existsSync(folder) && (exchange.isOwn || hasOwnTables(folder));
+    if (isWorthNaming) writeSideFile(instance, 'kept', { folder, isOwn: exchange.isOwn });
     writeSideFile(instance, 'exchange', { ...exchange, phase: 'arriving' });
   }
 
