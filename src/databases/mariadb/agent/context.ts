@@ -1,3 +1,4 @@
+import type { Problem } from '../../../agents/action.ts';
 import type { Leader } from '../../../agents/background-job.ts';
 import type { ClusterLink } from '../../../agents/cluster-link.ts';
 import { StateFolder } from '../../../agents/state-folder.ts';
@@ -94,3 +95,6 @@ export const isPromoted = ({ run }: Context): boolean => run.state?.generation !
 
 /** Unlike any other error, this one fails the monitor: only a restart of the server helps. */
 export class ServerFault extends Error {}
+
+/** An exit status of OCF, or that with its reason. */
+export type Result = Promise<number | Problem>;

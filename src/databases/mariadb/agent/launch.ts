@@ -2,7 +2,7 @@
 import { uptime } from 'node:os';
 import { mayCutLog } from '../../../core/mariadb/recovery.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { Client } from '../client.ts';
+import { Client, isDenial } from '../client.ts';
 import { classifyData, isDiskFull, readStamp, writeStamp } from '../data-folder.ts';
 import { readSideFile } from '../side-files.ts';
 import { type Reading, readCluster } from './cluster.ts';
@@ -62,7 +62,10 @@ export async function awaitOpening(context: Context, patienceMs: number): Promis
     if (!isStartedByAgent(context)) return true;
 
     // The server listens before its last steps, and answers when they are done.
-    client = await Client.open(instance, Math.max(patienceMs, 1000)).catch(() => undefined);
+    client = await Client.open(instance, Math.max(patienceMs, 1000)).catch((error: unknown) => {
+      if (isDenial(error)) throw error;
+      return undefined;
+    });
     return client !== undefined;
   }, patienceMs);
   if (client === undefined) return undefined;
