@@ -68,6 +68,10 @@ describe('a replicated MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
     const { primary, standby } = site;
     for (const host of [standby, primary]) await host.perform('stop');
 
+    // A drill stops the primary outside of the cluster, which then demotes it.
+    await primary.run('demote');
+    assert.deepEqual([await primary.monitor(), await primary.monitor()], [7, 7]);
+
     appendFileSync(
       standby.parameters.config,
       Object.entries(FIXED_OPTIONS)

@@ -17,6 +17,9 @@ export async function remember<Name extends keyof CachedValues>(
   if (last?.key === key && uptime() < last.until) return last.value;
 
   const value = await compute(last?.value);
+  // A state would make a stopped resource look started, and its monitor would start the server.
+  if (run.state === undefined) return value;
+
   run.update({ cache: { ...run.state?.cache, [name]: { value, key, until: uptime() + seconds } } });
   return value;
 }

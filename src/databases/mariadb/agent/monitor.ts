@@ -63,13 +63,7 @@ export async function monitor(context: Context): Result {
   if (!isProbe) await resume(context);
 
   const problem = findProcessProblem(context, { isProbe });
-  if (problem !== undefined) {
-    const wasStarted = run.state !== undefined;
-    await fail(context, problem);
-    // The report has left its cached values, which must not look like a started resource.
-    if (!wasStarted) run.clear();
-    return problem;
-  }
+  if (problem !== undefined) return fail(context, problem);
 
   const error = await tend(context, { isMonitor: !isProbe });
   // A failure that the cluster ignores must not end the notifications.
