@@ -85,6 +85,18 @@ export function findCloneProblem(environment: Environment): Problem | undefined 
       ];
 }
 
+/** The result on a host that can run no server. */
+export function answerWithoutServer(action: string, problem: Problem): number | Problem {
+  if (action === 'monitor') return OCF.notRunning;
+  return action === 'start' || action === 'promote' || action === 'validate-all' ? problem : OCF.ok;
+}
+
+/** For a notification: the nodes on which the present transition performs this operation. */
+export const listPlannedNodes = (
+  { readMeta }: { readonly readMeta: (name: string) => string },
+  operation: string,
+): readonly string[] => readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
+
 /** Runs work whose failure is no failure of the action. */
 export async function attempt(work: () => unknown): Promise<void> {
   try {

@@ -1,7 +1,7 @@
 /** The actions of the agent. Each returns an exit status of OCF, or throws the reason of its failure. */
 
 import { uptime } from 'node:os';
-import { attempt } from '../agents/action.ts';
+import { attempt, listPlannedNodes } from '../agents/action.ts';
 import { moveDurably } from '../agents/files.ts';
 import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
@@ -73,10 +73,6 @@ function findDiskFault({ instance }: Context): string | undefined {
   const folder = findFullFolder(instance);
   return folder === undefined ? describeLostTablespace(instance) : `the disk of ${folder} is full`;
 }
-
-/** The nodes on which the present transition performs this operation. */
-const listPlannedNodes = ({ readMeta }: Context, operation: string): readonly string[] =>
-  readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 

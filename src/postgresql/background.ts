@@ -6,7 +6,7 @@ import { assert } from '../core/base/assert.ts';
 import { parseState } from '../core/cib/copy-attributes.ts';
 import type { Repair } from '../core/replication/decision.ts';
 import type { Position } from '../core/replication/position.ts';
-import { AFTER_FAILED_REPAIR, formatState } from '../core/replication/states.ts';
+import { addFailedRepair, formatState } from '../core/replication/states.ts';
 import { sendSignal } from '../system/process-table.ts';
 import { waitUntil } from '../system/wait-until.ts';
 import type { ArchivingJob } from './archiving.ts';
@@ -46,13 +46,8 @@ export async function beginRepair(context: Context, repair: Repair): Promise<voi
   );
 }
 
-/** A further attempt is no end of the trouble: only a copy that streams is. */
-export function withFailedRepair({ run }: Context, state: string): string {
-  const { condition, details } = parseState(state);
-  const hasOwnReason = ['hindered', 'waiting', 'conflict'].includes(condition);
-  if (!run.state?.attempts?.hasFailed || hasOwnReason) return state;
-  return `${state}${details === '' ? ':' : ';'} ${AFTER_FAILED_REPAIR}`;
-}
+export const withFailedRepair = ({ run }: Context, state: string): string =>
+  run.state?.attempts?.hasFailed ? addFailedRepair(state) : state;
 
 /** Does nothing during the pause after the last attempt. */
 export async function beginArchiving({ instance, run }: Context, primary: Position): Promise<void> {

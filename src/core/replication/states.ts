@@ -99,3 +99,10 @@ export function readCopyState(state: string): CopyState {
     newerCopy: isWaiting ? details.split(` ${LACKS_COMMITS} `)[1]?.replace(NO_SERVER, '') : undefined,
   };
 }
+
+/** A further attempt is no end of the trouble: only a copy that streams is. */
+export function addFailedRepair(state: string): string {
+  const { condition, details } = parseState(state);
+  const hasOwnReason = ['hindered', 'waiting', 'conflict'].includes(condition);
+  return hasOwnReason ? state : `${state}${details === '' ? ':' : ';'} ${AFTER_FAILED_REPAIR}`;
+}

@@ -1,6 +1,7 @@
 /** The entry of the agent for MariaDB: from its variables to an action. docs/internals/mariadb.md describes the whole. */
 import {
   type Agent,
+  answerWithoutServer,
   findCloneProblem,
   locateRunFolder,
   type Problem,
@@ -23,11 +24,6 @@ const PACKAGES = { mariadbd: 'mariadb-server', 'mariadb-backup': 'mariadb-backup
 
 const readParameters = (environment: Environment): Parameters =>
   Object.fromEntries(PARAMETER_NAMES.map(name => [name, environment[`OCF_RESKEY_${name}`]]));
-
-function answerWithoutServer(action: string, problem: Problem): number | Problem {
-  if (action === 'monitor') return OCF.notRunning;
-  return action === 'start' || action === 'promote' || action === 'validate-all' ? problem : OCF.ok;
-}
 
 function validate(action: string, environment: Environment): Problem | undefined {
   if (parseBoolean(environment.OCF_RESKEY_strict || 'false') === undefined)

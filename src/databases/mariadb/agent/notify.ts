@@ -1,6 +1,6 @@
 /** Prepares and follows the actions of the other nodes. The agent's script passes on only the notifications that concern this one. */
 import { uptime } from 'node:os';
-import { attempt } from '../../../agents/action.ts';
+import { attempt, listPlannedNodes } from '../../../agents/action.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { isDiskFull } from '../data-folder.ts';
@@ -14,10 +14,6 @@ import { tend } from './tend.ts';
 /** An announced stop that has not happened by then was cancelled. */
 const LEAVING_SECONDS = 60;
 const INVITATION_PATIENCE_MS = 5000;
-
-/** The nodes on which the present transition performs this operation. */
-const listPlannedNodes = ({ readMeta }: Context, operation: string): readonly string[] =>
-  readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
 
 /** The primary invites its successor in its own notification, which runs at the same time. */
 async function awaitInvitation(context: Context): Promise<void> {

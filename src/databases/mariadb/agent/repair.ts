@@ -4,13 +4,7 @@ import { uptime } from 'node:os';
 import { beginJob, endJob, isRunning } from '../../../agents/background-job.ts';
 import type { Report } from '../../../core/mariadb/report.ts';
 import { listRecordedNodes } from '../../../core/replication/record.ts';
-import {
-  AFTER_FAILED_REPAIR,
-  formatState,
-  NO_PASSWORD,
-  readCopyState,
-  SCORES,
-} from '../../../core/replication/states.ts';
+import { addFailedRepair, formatState, NO_PASSWORD, SCORES } from '../../../core/replication/states.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
 import { readSideFile } from '../side-files.ts';
 import {
@@ -43,13 +37,8 @@ export async function endRepair({ run }: Context): Promise<void> {
   run.update({ repair: undefined });
 }
 
-/** A further attempt is no end of the trouble: only a copy that follows its primary is. */
-export function withFailedRepair({ run }: Context, state: string): string {
-  const { condition, details } = readCopyState(state);
-  const hasOwnReason = ['hindered', 'waiting', 'conflict'].includes(condition);
-  if (!run.state?.attempts?.hasFailed || hasOwnReason) return state;
-  return `${state}${details === '' ? ':' : ';'} ${AFTER_FAILED_REPAIR}`;
-}
+export const withFailedRepair = ({ run }: Context, state: string): string =>
+  run.state?.attempts?.hasFailed ? addFailedRepair(state) : state;
 
 export async function watchRepair(context: Context): Promise<void> {
   const { instance, run } = context;

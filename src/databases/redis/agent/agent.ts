@@ -1,9 +1,9 @@
 /** The entry of the agent for Redis and Valkey: from its variables to an action. */
 import {
   type Agent,
+  answerWithoutServer,
   findCloneProblem,
   locateRunFolder,
-  type Problem,
   readLinkOptions,
 } from '../../../agents/action.ts';
 import { ClusterLink } from '../../../agents/cluster-link.ts';
@@ -29,11 +29,6 @@ function checkParameters({ port, bin, config, rundir }: Parameters): string | un
   const [name] =
     Object.entries({ bin, config, rundir }).find(([, path]) => path && !path.startsWith('/')) ?? [];
   return name && `the parameter ${name} must be an absolute path`;
-}
-
-function answerWithoutServer(action: string, problem: Problem): number | Problem {
-  if (action === 'monitor') return OCF.notRunning;
-  return action === 'start' || action === 'promote' || action === 'validate-all' ? problem : OCF.ok;
 }
 
 const runAction: Agent['runAction'] = async (action, environment, request, onSettled) => {
