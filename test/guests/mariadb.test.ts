@@ -41,7 +41,6 @@ async function cutPower(guests: Guests, judge: Judge, roles: Roles, cut: Cut): P
   const victims = cut.victims.map(role => roles[role]);
   await waitForRecord(guests, roles, PATIENCE_MS);
   if (cut.hasBacklog) await guests.execute(roles.standby, formatHeldApplier(600));
-  await guests.executeOnAll(`echo unsynced >${CANARY}`, victims);
 
   const count = judge.confirmed.length + ROWS_BEFORE_CUT;
   await waitUntil('rows are confirmed', async () => judge.confirmed.length >= count, PATIENCE_MS);
@@ -52,6 +51,9 @@ async function cutPower(guests: Guests, judge: Judge, roles: Roles, cut: Cut): P
     );
     assert.deepEqual(rows, [], 'the standby has not applied a confirmed row');
   }
+
+  // The earlier it is written, the likelier the guest writes it back for a reason of its own.
+  await guests.executeOnAll(`echo unsynced >${CANARY}`, victims);
   await Promise.all(victims.map(node => guests.cutPower(node)));
 
   // The fencing switches a single victim on.

@@ -193,11 +193,11 @@ END
 
 /**
  * Returns a function that waits for the next commits of sysbench. It ends with its connections, and is started again: its own code for
- * a new connection crashes in 1.0.20. A run that hangs on a lost host fails the test.
+ * a new connection crashes in 1.0.20. It has no timeout for an answer, which a lost host never sends, so each run has one.
  */
 async function startLoad(hosts: Hosts): Promise<() => Promise<void>> {
   const log = join(hosts.sharedFolder, 'sysbench.log');
-  const run = `stdbuf -oL ${formatSysbench(ADDRESS, '--time=0 --report-interval=1 run')} >>${log} 2>&1`;
+  const run = `timeout -s KILL 30 stdbuf -oL ${formatSysbench(ADDRESS, '--time=0 --report-interval=1 run')} >>${log} 2>&1`;
   await hosts.execute(
     CLIENT,
     `touch ${log}; systemd-run -q --unit=load sh -c 'while true; do ${run}; sleep 1; done'`,

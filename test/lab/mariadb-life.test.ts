@@ -19,31 +19,22 @@ const NODES = ['node1', 'node2', 'node3'];
 const CLIENT = 'node4';
 const PATIENCE_MS = 180_000;
 
-const PROXY = `global
-  maxconn 200
-  stats socket ipv4@10.77.0.4:9999 level admin
-listen db
-  bind 127.0.0.1:3306
-  maxconn 100
-  retries 0
-  timeout connect 1s
-  timeout client 1m
-  timeout server 1m
-  server primary ${ADDRESS}:3306
-`;
-
-/** Without room for connections, the proxy leaves new ones waiting. */
-const GATE = `#!/bin/sh
-ask() { echo "$1" | socat - tcp:10.77.0.4:9999; }
-[ "$1" = close ] || { ask 'set maxconn frontend db 100'; exit; }
-ask 'set maxconn frontend db 0'
-until ask 'show stat' | grep -q '^db,FRONTEND,,,0,'; do sleep 0.05; done
+/** The client pauses while the file `closed` exists, and holds the lock during each insert. All hosts have that folder. */
+const formatGate = (folder: string): string => `#!/bin/sh
+[ "$1" = close ] || exec rm -f ${folder}/closed
+touch ${folder}/closed
+flock ${folder}/lock true
 `;
 
 /** Prints the id of each row, and whether its commit was confirmed. */
-const WRITER = `#!/bin/sh
+const formatWriter = (folder: string): string => `#!/bin/sh
+exec 9>${folder}/lock
 for id in $(seq 1000000); do
-  if timeout 90 mariadb -h 127.0.0.1 -u shop -psecret -e "INSERT INTO shop.orders (id) VALUES ($id)"; then echo "$id confirmed"; else echo "$id failed"; fi
+  flock 9
+  if [ -e ${folder}/closed ]; then :
+  elif timeout 90 mariadb -h ${ADDRESS} -u shop -psecret -e "INSERT INTO shop.orders (id) VALUES ($id)"; then echo "$id confirmed"
+  else echo "$id failed"; fi
+  flock -u 9
   sleep 0.2
 done
 `;
@@ -75,12 +66,11 @@ async function setUp(hosts: Hosts): Promise<void> {
   await hosts.execute('node1', `systemctl enable -q --now mariadb && ${CREATE_SHOP}`);
   await run(hosts, formatSetUp(NODES));
 
-  await servers.writeFile('/root/gate', GATE);
-  await hosts.writeFile('/root/proxy.cfg', PROXY);
-  await hosts.writeFile('/root/writer', WRITER);
+  await servers.writeFile('/root/gate', formatGate(hosts.sharedFolder));
+  await hosts.writeFile('/root/writer', formatWriter(hosts.sharedFolder));
   await hosts.execute(
     CLIENT,
-    `haproxy -D -f /root/proxy.cfg && systemd-run -u writer -p StandardOutput=file:${hosts.sharedFolder}/rows -p StandardError=journal sh /root/writer`,
+    `systemd-run -u writer -p StandardOutput=file:${hosts.sharedFolder}/rows -p StandardError=journal sh /root/writer`,
   );
 }
 
@@ -136,7 +126,7 @@ testOnHosts(
 
     await context.test('a drill of the primary promotes its standby', async () => {
       const [, standby] = await expectWhole(hosts);
-      await run(hosts, 'crm --force cluster drill service mariadb-server');
+      await run(hosts, 'crm --force cluster drill service mariadb-server --stay');
       assert.equal((await expectWhole(hosts))[0], standby);
     });
 
@@ -215,5 +205,5 @@ testOnHosts(
       },
     );
   },
-  [...NEEDED_FILES, '/usr/sbin/haproxy', '/usr/bin/socat'],
+  NEEDED_FILES,
 );
