@@ -48,7 +48,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   program: 1,
   'quorum-device-health': 1.5,
   'mariadb-guide': 3,
-  'mariadb-life': 8,
+  'mariadb-life': 7,
   'mariadb-set-up': 6,
   'redis-life': 6,
   'redis-set-up': 8,

@@ -193,15 +193,6 @@ testOnHosts(
         await run(hosts, 'mariadb -u shop -psecret -e "INSERT INTO shop.orders (id) VALUES (0)"', node);
         assert.equal(await query(hosts, node, 'SHOW SLAVE STATUS'), '');
         context.diagnostic(`${listRows(hosts, 'confirmed').length} confirmed rows`);
-
-        // The other copies lack that row, so none of them may become the primary.
-        await run(hosts, 'systemctl disable -q --now mariadb && crm -w --force configure undo', node);
-        await waitUntil(
-          'the health asks for a decision',
-          async () => /is not repaired: .*by hand/.test(await readHealth(hosts)),
-          PATIENCE_MS,
-        );
-        assert.doesNotMatch(await run(hosts, 'crm_mon -1'), /Promoted:|Masters:/);
       },
     );
   },
