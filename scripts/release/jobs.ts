@@ -1,6 +1,7 @@
 /** The jobs of a release: the gate, which tests each subject once, and the campaigns. */
 import { globSync } from 'node:fs';
 import { listTestSources, readsPage } from '../tests/test-inputs.ts';
+import { GUIDES_IN_GUESTS, GUIDES_ON_HOSTS } from './guide-tests.ts';
 import {
   ANSIBLE_ROLE,
   CONFORMANCE,
@@ -155,17 +156,31 @@ function createLabJob(
   };
 }
 
+const GUEST_SETTINGS: LabSettings = { needs: [GUESTS], minutes: 30, runsAlone: true };
+
+/** The tests that follow a guide, on the system that a new user installs. */
+const listDebian13Jobs = (): readonly JobDefinition[] => [
+  ...GUIDES_ON_HOSTS.map(name =>
+    createLabJob(`debian-13/${name}`, `test/lab/${name}.test.ts`, {
+      minutes: LAB_SETTINGS[`lab/${name}`]?.minutes ?? 4,
+      needs: [DEBIAN_13],
+    }),
+  ),
+  ...GUIDES_IN_GUESTS.map(name =>
+    createLabJob(`debian-13/${name}`, `test/guests/${name}.test.ts`, {
+      ...GUEST_SETTINGS,
+      variables: 'GUEST_SUITE=trixie',
+    }),
+  ),
+];
+
 function listLabJobs(): readonly JobDefinition[] {
   const judge = 'test/lab/postgresql-judge.test.ts';
   const ofFiles = globSync('test/{lab,guests}/*.test.ts')
     .sort()
     .map(file => {
       const name = file.slice('test/'.length, -'.test.ts'.length);
-      return createLabJob(
-        name,
-        file,
-        name.startsWith('guests/') ? { needs: [GUESTS], minutes: 30, runsAlone: true } : LAB_SETTINGS[name],
-      );
+      return createLabJob(name, file, name.startsWith('guests/') ? GUEST_SETTINGS : LAB_SETTINGS[name]);
     });
   return [
     ...ofFiles,
@@ -297,6 +312,7 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       runsAlone: true,
     },
     ...listLabJobs(),
+    ...listDebian13Jobs(),
     {
       name: 'lab/twin',
       command: 'node test/twin/main.ts lab --labs 1 --without-replay',

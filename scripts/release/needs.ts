@@ -17,7 +17,7 @@ const RELEASE_CACHE = process.env.RELEASE_CACHE ?? '/var/cache/pacemaker-ts-rele
 
 /** With one of these from the caller's shell, a job would test less, or something else. */
 const SELECTING =
-  /^(?:LAB_ROOT|POSTGRESQL_BINDIR|PACEMAKER_(?:PACKAGES|REFERENCE)|MATRIX_\w+|NIGHT_\w+|MANAGER|FAULTS|ROUNDS|(?:FAULT|IDLE)_SECONDS)$/;
+  /^(?:LAB_ROOT|GUEST_SUITE|POSTGRESQL_BINDIR|PACEMAKER_(?:PACKAGES|REFERENCE)|MATRIX_\w+|NIGHT_\w+|MANAGER|FAULTS|ROUNDS|(?:FAULT|IDLE)_SECONDS)$/;
 
 export const hasSelectingVariable = (): boolean =>
   Object.keys(process.env).some(name => SELECTING.test(name));

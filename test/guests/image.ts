@@ -7,6 +7,9 @@ import { join } from 'node:path';
 /** Debian's packages take minutes to install. They are kept for the next run. */
 const CACHE = join(import.meta.dirname, '..', '..', 'node_modules/.cache/guests');
 
+/** The release of Debian. */
+const SUITE = process.env.GUEST_SUITE ?? 'bookworm';
+
 const SYSTEM = [
   'systemd systemd-sysv udev dbus kmod procps psmisc iproute2 iputils-ping iputils-arping openssh-server curl',
   'linux-image-amd64 initramfs-tools libatomic1',
@@ -89,7 +92,7 @@ interface Contents {
 
 /** Writes the disk to `folder`. */
 export function buildImage(folder: string, { packageFile, key, prepare }: Contents): Image {
-  const system = join(CACHE, `root-${hash('md5', SYSTEM.join()).slice(0, 8)}`);
+  const system = join(CACHE, `${SUITE}-${hash('md5', SYSTEM.join()).slice(0, 8)}`);
   if (!existsSync(system)) installSystem(system);
   const root = join(folder, 'root');
   execFileSync('cp', ['-a', system, root]);
@@ -131,7 +134,7 @@ function installSystem(root: string): void {
   rmSync(partial, { recursive: true, force: true });
   mkdirSync(CACHE, { recursive: true });
   const packages = SYSTEM.join(' ').replaceAll(' ', ',');
-  execFileSync('mmdebstrap', ['--variant=minbase', `--include=${packages}`, 'bookworm', partial], {
+  execFileSync('mmdebstrap', ['--variant=minbase', `--include=${packages}`, SUITE, partial], {
     stdio: 'pipe',
   });
   writeFileSync(join(partial, 'etc/initramfs-tools/conf.d/guest'), 'MODULES=list\n');
