@@ -1,18 +1,16 @@
 /** Runs the commands of `docs/start/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { assertRefusal, NO_EXECUTABLE_MEMORY } from './adopt-trial.ts';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { findObstacle, Hosts } from './hosts.ts';
+import { findMissingFile } from './hosts-root.ts';
 import { buildPresentPackage } from './lab-test.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
-const hasPacemaker = existsSync('/usr/lib/pacemaker/pacemaker-controld') && existsSync('/usr/sbin/sbd');
-const skip =
-  findObstacle() ?? (hasPacemaker ? false : "Debian's packages pacemaker and sbd are not installed");
+const skip = findObstacle() ?? findMissingFile(['/usr/sbin/pacemakerd', '/usr/sbin/sbd']) ?? false;
 
 /** Lost after a boot. */
 const MARKER = '/run/not-reset';

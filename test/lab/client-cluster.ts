@@ -4,6 +4,7 @@ import type { TestContext } from 'node:test';
 import { type ClientCommand, OUTPUT_FILE } from './client-commands.ts';
 import { Cluster } from './cluster.ts';
 import { buildPackage, Hosts, waitUntil } from './hosts.ts';
+import { locateInRoot } from './hosts-root.ts';
 
 export const CRMSH = '/usr/sbin/crm';
 const USES_REFERENCE = process.env.PACEMAKER_REFERENCE === '1';
@@ -44,7 +45,7 @@ export async function performCommands(
 ): Promise<void> {
   // Hosts start without crmsh, so that `crm` is a link to this project's launcher. As dpkg does, the test replaces the link.
   await hosts.executeOnAll(`rm -f ${CRMSH}`);
-  await hosts.writeFile(CRMSH, readFileSync(`${process.env.LAB_ROOT ?? ''}${CRMSH}`, 'utf8'));
+  await hosts.writeFile(CRMSH, readFileSync(locateInRoot(CRMSH), 'utf8'));
   await hosts.executeOnAll(`chmod +x ${CRMSH} && grep 'from crmsh import' ${CRMSH}`);
   await hosts.allowSsh();
   await hosts.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\n');

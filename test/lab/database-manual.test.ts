@@ -3,11 +3,11 @@
  * what the client has seen.
  */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { findMissingFile } from './hosts-root.ts';
 import { buildPresentPackage } from './lab-test.ts';
 import { readParts } from './manual.ts';
 import {
@@ -31,8 +31,7 @@ const PAUSE_MS = 2000;
 const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
   kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
 
-const hasAgent = existsSync(AGENT) && existsSync(DATA);
-const skip = findObstacle() ?? (hasAgent ? false : 'PostgreSQL 15 or resource-agents-paf is not installed');
+const skip = findObstacle() ?? findMissingFile([AGENT, DATA]) ?? false;
 
 test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const hosts = await Hosts.start(4);
@@ -40,9 +39,8 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const parts = readParts('operating/pgsqlms.md', NODES);
   const findPart = (pattern: RegExp) =>
     parts.find(({ commands }) => commands.some(line => pattern.test(line)));
-  const runPart = async (part, names = part.hosts) => {
-    for (const command of part.commands) await Promise.all(names.map(host => hosts.execute(host, command)));
-  };
+  const runPart = (part, names = part.hosts) =>
+    Promise.all(names.map(host => hosts.execute(host, ['set -e', ...part.commands].join('\n'))));
   const client = new DatabaseClient(hosts, 'node4');
   const settle = async (host: string, standbys: number) => {
     const begin = Date.now();

@@ -1,9 +1,10 @@
 /** Runs the commands of `docs/operating/fencing.md` on three hosts, with Debian's `sbd` and `fence_sbd`. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
+import { findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
+import { findMissingFile } from './hosts-root.ts';
+import { buildPresentPackage } from './lab-test.ts';
 import { readCommands, useLabPower } from './manual.ts';
 
 /** The hosts have no watchdog: `sbd` resets them itself. */
@@ -20,8 +21,7 @@ const SECTIONS = [
 
 const STATE_FILE = '/run/resource-agents/Dummy-job.state';
 
-const missing = ['sbd', 'fence_sbd'].find(program => !existsSync(`/usr/sbin/${program}`));
-const skip = findObstacle() ?? (missing === undefined ? false : `${missing} is not installed`);
+const skip = findObstacle() ?? findMissingFile(['/usr/sbin/sbd', '/usr/sbin/fence_sbd']) ?? false;
 
 test('the manual page about fencing', { skip, timeout: 1_800_000 }, async context => {
   const hosts = await Hosts.start(3);
@@ -37,7 +37,7 @@ test('the manual page about fencing', { skip, timeout: 1_800_000 }, async contex
   try {
     await hosts.allowSsh();
     await hosts.addSharedDisk();
-    await cluster.start(buildPackage(hosts.sharedFolder, '0.0.1'));
+    await cluster.start(buildPresentPackage(hosts));
     await run(
       'crm configure primitive job ocf:heartbeat:Dummy && crm configure location first job inf: node1',
     );

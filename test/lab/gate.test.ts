@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
 import { installPooler, isPaused, PGBOUNCER } from './pooler.ts';
-import { DATA } from './postgresql.ts';
+import { DATA, MAIN_CLUSTER } from './postgresql.ts';
 import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
 
 const { ROUNDS = '2', POSTGRESQL_BINDIR } = process.env;
@@ -25,7 +25,10 @@ async function createDatabase(site: DatabaseSite): Promise<void> {
 
   const data = '/var/lib/pgsql/data';
   for (const node of site.nodes)
-    await site.run(node, 'pg_dropcluster 15 main && install -d -o postgres -g postgres /var/lib/pgsql');
+    await site.run(
+      node,
+      `pg_dropcluster ${MAIN_CLUSTER} && install -d -o postgres -g postgres /var/lib/pgsql`,
+    );
   await site.run(
     'node1',
     `set -e; ${AS_POSTGRES} ${POSTGRESQL_BINDIR}/initdb --auth-local=peer --auth-host=reject -D ${data} >/dev/null

@@ -5,14 +5,14 @@ import { type Hosts, waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
 import { configure } from './matrix/managers.ts';
 import { defineMount, formatPrimitive, MARIADB } from './matrix/services.ts';
-import { DATA, SLOW_MS } from './postgresql.ts';
+import { DATA, SETTINGS, SLOW_MS } from './postgresql.ts';
 import { createSite } from './postgresql-site.ts';
 
 const OUTAGE_MS = 60_000;
 /** After such an outage, the next attempt comes within this time. */
 const PAUSE_MS = 90_000;
 const DISK = '/var/lib/mariadb.disk';
-const BAD_SETTING = '/etc/postgresql/15/main/conf.d/bad.conf';
+const BAD_SETTING = `${SETTINGS}/conf.d/bad.conf`;
 
 const UNIT = `[Service]
 ExecStartPre=test ! -e /run/shop.down

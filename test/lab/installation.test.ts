@@ -7,13 +7,14 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { locateInRoot } from './hosts-root.ts';
 import { listMissingFiles } from './package-contents.ts';
 import { installKey } from './remote-daemons.ts';
 
 const PACKAGING = join(import.meta.dirname, '../../packaging');
 const need = (path: string) => ({ skip: existsSync(path) ? false : `${path} is not installed` });
 const needRpm = {
-  skip: need('/usr/bin/rpmbuild').skip || need(`${process.env.LAB_ROOT ?? ''}/usr/bin/rpm`).skip,
+  skip: need('/usr/bin/rpmbuild').skip || need(locateInRoot('/usr/bin/rpm')).skip,
 };
 
 describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, () => {

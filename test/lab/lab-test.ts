@@ -1,19 +1,25 @@
-import { copyFileSync, existsSync, globSync } from 'node:fs';
+import { copyFileSync, globSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
 import { buildPackage, findObstacle, Hosts } from './hosts.ts';
+import { findMissingFile } from './hosts-root.ts';
 
-/** Declares a test on new hosts. After a failure, it keeps their logs. */
+interface Settings {
+  readonly timeoutMs?: number;
+  /** A further reason to skip the test. */
+  readonly obstacle?: string | undefined;
+}
+
+/** Declares a test on new hosts, which must have the needed files. After a failure, it keeps their logs. */
 export function testOnHosts(
   title: string,
   count: number,
   body: (hosts: Hosts, context: TestContext) => Promise<void>,
   neededFiles: readonly string[] = [],
-  { timeoutMs = 3_600_000 } = {},
+  { timeoutMs = 3_600_000, obstacle }: Settings = {},
 ): void {
-  const missing = neededFiles.find(path => !existsSync(path));
-  const skip = findObstacle() ?? (missing === undefined ? false : `${missing} is not installed`);
+  const skip = findObstacle() ?? obstacle ?? findMissingFile(neededFiles) ?? false;
   test(title, { skip, timeout: timeoutMs }, async context => {
     const hosts = await Hosts.start(count);
     // A subtest that fails throws no error in the body.

@@ -1,12 +1,14 @@
 /** Runs `docs/operating/postgresql-backups.md` and `postgresql-changes.md`, and restores by hand. */
 import assert from 'node:assert/strict';
-import { chmodSync } from 'node:fs';
+import { chmodSync, existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from './hosts.ts';
+import { POSTGRESQL_VERSION } from './hosts-root.ts';
 import { testOnHosts } from './lab-test.ts';
 import { readParts } from './manual.ts';
-import { DATA, SLOW_MS } from './postgresql.ts';
+import { DATA, MAIN_CLUSTER, SETTINGS, SLOW_MS } from './postgresql.ts';
 import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
+import { addVersion } from './postgresql-version.ts';
 
 const { POSTGRESQL_BINDIR = '/usr/lib/postgresql/17/bin' } = process.env;
 const BACKREST = `${AS_POSTGRES} pgbackrest --stanza=shop`;
@@ -118,8 +120,8 @@ testOnHosts(
       await site.run(
         'node1',
         `set -e; crm -w resource stop postgresql; ${BACKREST} --delta --type=immediate --target-action=promote restore
-        pg_ctlcluster 15 main start; while [ -e ${DATA}/recovery.signal ]; do sleep 1; done; sleep 2
-        pg_ctlcluster 15 main stop; crm resource start postgresql`,
+        pg_ctlcluster ${MAIN_CLUSTER} start; while [ -e ${DATA}/recovery.signal ]; do sleep 1; done; sleep 2
+        pg_ctlcluster ${MAIN_CLUSTER} stop; crm resource start postgresql`,
       );
       await waitForHealth(site, /step=finish.*replace=node1/);
       await site.run('node2', 'crm script run postgresql replace=node1');
@@ -161,21 +163,22 @@ testOnHosts(
     const site = await createSite(hosts);
     await site.follow('operating/replicated-database.md', 'crm_mon');
     await site.client.start();
-    await hosts.executeOnAll(
-      `echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config; cd /usr/lib/postgresql; [ -e 17 ] || { mkdir 17; ln -s ${POSTGRESQL_BINDIR} 17/bin; }`,
-    );
+    await hosts.executeOnAll("echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config");
+    const newVersion = await addVersion(hosts, POSTGRESQL_BINDIR);
     const follow = openPage(site, 'operating/postgresql-changes.md');
     await follow('work_mem');
     await follow('local.conf', () => 'true');
-    const versions = (await follow('old=', script => `${script}; echo old=$old new=$new`)).split('\n')[0];
+    await follow('old=');
+    const versions = `old=${POSTGRESQL_VERSION} new=${newVersion}`;
     await follow('pgdata=', script => `${versions}\n${script}`);
     await site.expectWhole();
-    assert.match(await site.client.query('SHOW server_version'), /^17/);
+    assert.match(await site.client.query('SHOW server_version'), new RegExp(`^${newVersion}\\.`));
     await site.run(
       'node1',
-      'grep 16MB /etc/postgresql/15/main/conf.d/cluster.conf && crm service set postgresql work_mem=16MB',
+      `grep 16MB ${SETTINGS}/conf.d/cluster.conf && crm service set postgresql work_mem=16MB`,
     );
     assert.match(await site.client.query('SHOW work_mem'), /^16MB/);
   },
-  [DATA, POSTGRESQL_BINDIR],
+  [DATA],
+  { obstacle: existsSync(POSTGRESQL_BINDIR) ? undefined : `${POSTGRESQL_BINDIR} is not installed` },
 );

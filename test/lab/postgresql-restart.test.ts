@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { testOnHosts } from './lab-test.ts';
-import { DATA, SLOW_MS } from './postgresql.ts';
+import { DATA, SETTINGS, SLOW_MS } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
 
 const RESTART = 'crm resource restart postgresql';
@@ -10,8 +10,7 @@ const callApi = (path: string) =>
   `curl -s -X POST -H "Authorization: Bearer $(pacemaker-web --show-address | sed 's/.*key=//')" http://127.0.0.1:7630/api/v1/${path}`;
 const RESTART_BY_API = callApi('resources/postgresql/restart');
 
-const setOnAll = (hosts: Hosts, line: string) =>
-  hosts.writeFile('/etc/postgresql/15/main/conf.d/new.conf', `${line}\n`);
+const setOnAll = (hosts: Hosts, line: string) => hosts.writeFile(`${SETTINGS}/conf.d/new.conf`, `${line}\n`);
 
 const awaitWrite = ({ client }: DatabaseSite, begin = Date.now()) =>
   waitUntil('the client writes', async () => client.readWrites().at(-1)?.time > begin, SLOW_MS);
@@ -118,7 +117,7 @@ testOnHosts(
   async hosts => {
     const site = await createSite(hosts);
     await hosts.executeOnAll(
-      `cd ${DATA}/.. && cp -a . /tmp/15 && mount -t tmpfs -o size=500m small . && cp -a /tmp/15/. ${DATA.replace(/main$/, '')}`,
+      `cd ${DATA}/.. && cp -a . /tmp/data && mount -t tmpfs -o size=500m small . && cp -a /tmp/data/. ${DATA.replace(/main$/, '')}`,
     );
     await setOnAll(hosts, 'max_wal_size = 64MB\nmin_wal_size = 32MB');
     await site.follow('operating/replicated-database.md', 'crm_mon');

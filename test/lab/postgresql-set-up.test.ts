@@ -1,7 +1,8 @@
 /** `crm script run postgresql` on hosts that differ from the guide's. */
 import assert from 'node:assert/strict';
+import { POSTGRESQL_VERSION } from './hosts-root.ts';
 import { testOnHosts } from './lab-test.ts';
-import { CREATE_RUN_FOLDER, DATA } from './postgresql.ts';
+import { BINDIR, CREATE_RUN_FOLDER, DATA, MAIN_CLUSTER, MAIN_UNIT, SETTINGS } from './postgresql.ts';
 import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
 
 const SET_UP = 'crm script run postgresql ip=10.77.0.100 primary=node1 replace=node2';
@@ -18,11 +19,8 @@ testOnHosts(
   3,
   async hosts => {
     const site = await createSite(hosts);
-    await hosts.writeFile(
-      '/etc/postgresql/15/main/conf.d/site.conf',
-      `data_directory = '/srv/data'\n${ARCHIVING}`,
-    );
-    await hosts.writeFile('/etc/postgresql/15/main/environment', "ARCHIVE = '/var/tmp'\n");
+    await hosts.writeFile(`${SETTINGS}/conf.d/site.conf`, `data_directory = '/srv/data'\n${ARCHIVING}`);
+    await hosts.writeFile(`${SETTINGS}/environment`, "ARCHIVE = '/var/tmp'\n");
     await hosts.writeFile(
       '/etc/hosts',
       '127.0.0.1 localhost\n10.77.0.1 node1.example.test node1\n10.77.0.2 node2.example.test node2\n',
@@ -32,11 +30,11 @@ testOnHosts(
         node,
         `mkdir -p /srv; cp -a ${DATA} /srv/data; sed -i 's/addr: 10.77.0./addr: node/' /etc/corosync/corosync.conf`,
       );
-    await site.run('node1', 'pg_ctlcluster -o --archive_timeout=60 15 main start');
+    await site.run('node1', `pg_ctlcluster -o --archive_timeout=60 ${MAIN_CLUSTER} start`);
     assert.match(await site.run('node1', SET_UP, 1), /archive_timeout from its command line/);
     await site.run(
       'node1',
-      `set -e; pg_ctlcluster 15 main stop; systemctl start postgresql@15-main
+      `set -e; pg_ctlcluster ${MAIN_CLUSTER} stop; systemctl start ${MAIN_UNIT}
       ${AS_POSTGRES} createdb "Ann's shop"; ${AS_POSTGRES} psql "Ann's shop" -c 'CREATE UNLOGGED TABLE baskets AS SELECT 1'
       nft 'add table inet site; add chain inet site input { type filter hook input priority 0; }; add rule inet site input tcp dport 5432 drop'`,
     );
@@ -60,7 +58,7 @@ testOnHosts(
     const site = await createSite(hosts);
     const data = '/var/lib/pgsql/data';
     const unit = `[Service]\nUser=postgres\nEnvironmentFile=/etc/sysconfig/postgresql\nKillSignal=SIGINT\nKillMode=mixed
-ExecStart=/usr/lib/postgresql/15/bin/postgres -D $FOLDER\n[Install]\nWantedBy=multi-user.target\n`;
+ExecStart=${BINDIR}/postgres -D $FOLDER\n[Install]\nWantedBy=multi-user.target\n`;
     await hosts.writeFile('/etc/sysconfig/postgresql', `FOLDER="${data}"\nARCHIVE="/var/tmp"\n`);
     await hosts.writeFile('/root/archiving', ARCHIVING);
     for (const name of ['postgresql', 'spare'])
@@ -68,7 +66,7 @@ ExecStart=/usr/lib/postgresql/15/bin/postgres -D $FOLDER\n[Install]\nWantedBy=mu
     for (const node of site.nodes)
       await site.run(
         node,
-        `${CREATE_RUN_FOLDER}; rm -r /etc/postgresql/15; install -d -o postgres /var/lib/pgsql; systemctl daemon-reload`,
+        `${CREATE_RUN_FOLDER}; rm -r /etc/postgresql/${POSTGRESQL_VERSION}; install -d -o postgres /var/lib/pgsql; systemctl daemon-reload`,
       );
     await site.run(
       'node1',
@@ -89,7 +87,7 @@ ExecStart=/usr/lib/postgresql/15/bin/postgres -D $FOLDER\n[Install]\nWantedBy=mu
   [DATA],
 );
 
-const HBA = '/etc/postgresql/15/main/pg_hba.conf';
+const HBA = `${SETTINGS}/pg_hba.conf`;
 
 testOnHosts(
   'the set-up names a refused login, and the database follows a cloned address file and new addresses',
@@ -100,13 +98,10 @@ testOnHosts(
       site.waitForStates(states => states[node] === 'synchronous standby');
 
     await context.test('the printed remedy lets the agent log in', async () => {
-      await site.run(
-        'node1',
-        `sed -i '1i local all all scram-sha-256' ${HBA}; systemctl start postgresql@15-main`,
-      );
+      await site.run('node1', `sed -i '1i local all all scram-sha-256' ${HBA}; systemctl start ${MAIN_UNIT}`);
       assert.match(await site.run('node1', SET_UP, 1), /node1: PostgreSQL refuses the login of the agent/);
 
-      await site.run('node1', 'systemctl stop postgresql@15-main');
+      await site.run('node1', `systemctl stop ${MAIN_UNIT}`);
       const output = await site.run('node1', `timeout 90 ${SET_UP}`, 2);
       const [, rule, file, reload] = /add "(.*?)" as the first line of (\S+), .* "(.*?)"/.exec(output);
       await site.run('node1', `sed -i '1i ${rule}' ${file} && ${reload}`);

@@ -5,10 +5,9 @@ import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage } from './lab-test.ts';
 import { readParts } from './manual.ts';
-import { type Computers, DATA, DatabaseClient, SLOW_MS } from './postgresql.ts';
+import { BINDIR, type Computers, DATA, DatabaseClient, SLOW_MS } from './postgresql.ts';
 
-export const AS_POSTGRES =
-  'cd / && PATH=/usr/lib/postgresql/15/bin:$PATH setpriv --reuid postgres --regid postgres --init-groups';
+export const AS_POSTGRES = `cd / && PATH=${BINDIR}:$PATH setpriv --reuid postgres --regid postgres --init-groups`;
 
 export class DatabaseSite {
   readonly hosts: Computers;

@@ -1,17 +1,16 @@
 /** Runs the commands of `pgsqlms-two-nodes.txt`, the life of a database under pgsqlms, while a client writes. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { splitParts } from './manual.ts';
 import {
   AGENT,
   CREATE_RUN_FOLDER,
   DATA,
   DatabaseClient,
   findPrimary,
+  readPgsqlmsParts,
   SLOW_MS,
   setUpPgsqlms,
 } from './postgresql.ts';
@@ -45,8 +44,7 @@ testOnHosts(
   async (hosts, context) => {
     const cluster = new Cluster(hosts, 2);
     const client = new DatabaseClient(hosts, 'node3');
-    const text = readFileSync(new URL('pgsqlms-two-nodes.txt', import.meta.url), 'utf8');
-    const guide = splitParts(text.trim().split('\n'), NODES).flatMap(part =>
+    const guide = readPgsqlmsParts('pgsqlms-two-nodes.txt', NODES).flatMap(part =>
       part.commands.map(command => ({ names: part.hosts, command })),
     );
     const run = async (host: string, command: string, status = 0): Promise<string> => {

@@ -3,7 +3,16 @@ import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { AGENT, CREATE_RUN_FOLDER, DATA, SLOW_MS, setUpPgsqlms } from './postgresql.ts';
+import {
+  AGENT,
+  BINDIR,
+  CREATE_RUN_FOLDER,
+  DATA,
+  MAIN_CLUSTER,
+  SETTINGS,
+  SLOW_MS,
+  setUpPgsqlms,
+} from './postgresql.ts';
 import { listSteps, PowerCuts } from './postgresql-power-cuts.ts';
 import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
 import { buildReleasedPackage, PREVIOUS } from './releases.ts';
@@ -12,7 +21,7 @@ const {
   SWITCHOVERS = 20,
   OVERLOAD_SECONDS = 600,
   PGBENCH_SCALE = 70,
-  POSTGRESQL_BINDIR = '/usr/lib/postgresql/15/bin',
+  POSTGRESQL_BINDIR = BINDIR,
 } = process.env;
 
 async function removePrimary(site: DatabaseSite): Promise<void> {
@@ -36,15 +45,12 @@ testOnHosts(
       await site.expectNoFailure();
     };
     // Lab hosts share one installation. Real ones have different system identifiers.
-    await site.run('node2', 'pg_dropcluster 15 main && pg_createcluster 15 main');
+    await site.run('node2', `pg_dropcluster ${MAIN_CLUSTER} && pg_createcluster ${MAIN_CLUSTER}`);
     assert.match(
       await site.run('node1', 'crm script run postgresql ip=10.77.0.100 primary=node1', 1),
       /replace=node2/,
     );
-    await hosts.writeFile(
-      '/etc/postgresql/15/main/conf.d/archive.conf',
-      "archive_mode = on\narchive_command = 'true'\n",
-    );
+    await hosts.writeFile(`${SETTINGS}/conf.d/archive.conf`, "archive_mode = on\narchive_command = 'true'\n");
     const commands = await site.follow('operating/replicated-database.md', 'crm_mon');
     await site.client.start();
 
@@ -194,7 +200,7 @@ testOnHosts(
     const site = await createSite(hosts);
     const home = '/var/lib/pgsql';
     for (const node of site.nodes)
-      await site.run(node, `pg_dropcluster 15 main && install -d -o postgres -g postgres ${home}`);
+      await site.run(node, `pg_dropcluster ${MAIN_CLUSTER} && install -d -o postgres -g postgres ${home}`);
     await site.run(
       'node1',
       `set -e; ${AS_POSTGRES} ${POSTGRESQL_BINDIR}/initdb --auth-local=peer --auth-host=reject -D ${home}/data >/dev/null
@@ -267,7 +273,7 @@ testOnHosts(
     const servers = hosts.selectFirst(2);
     await cuts.installLibrary();
     await servers.executeOnAll(
-      `printf '%s\\n' 'archive_mode = on' "archive_command = 'while test -e /srv/hangs; do sleep 1; done'" "restore_command = 'sleep 3600'" >/etc/postgresql/15/main/conf.d/archive.conf`,
+      `printf '%s\\n' 'archive_mode = on' "archive_command = 'while test -e /srv/hangs; do sleep 1; done'" "restore_command = 'sleep 3600'" >${SETTINGS}/conf.d/archive.conf`,
     );
     await site.follow('operating/replicated-database.md', 'crm_mon');
     await cuts.startLoad({ scale: 1, rate: 5 });

@@ -4,10 +4,16 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
+import { POSTGRESQL_VERSION } from './hosts-root.ts';
 import { splitParts } from './manual.ts';
 
 export const AGENT = '/usr/lib/ocf/resource.d/heartbeat/pgsqlms';
-export const DATA = '/var/lib/postgresql/15/main';
+export const DATA = `/var/lib/postgresql/${POSTGRESQL_VERSION}/main`;
+export const SETTINGS = `/etc/postgresql/${POSTGRESQL_VERSION}/main`;
+export const BINDIR = `/usr/lib/postgresql/${POSTGRESQL_VERSION}/bin`;
+/** The database of the distribution, as the arguments of `pg_ctlcluster` and as a unit. */
+export const MAIN_CLUSTER = `${POSTGRESQL_VERSION} main`;
+export const MAIN_UNIT = `postgresql@${POSTGRESQL_VERSION}-main`;
 export const SLOW_MS = 300_000;
 
 /** Lab hosts or guests. Only the client's host has to see the shared folder. */
@@ -15,16 +21,21 @@ export type Computers = Pick<Hosts, 'names' | 'execute' | 'sharedFolder'>;
 
 /** The command of a client that leaves a server after so many seconds of silence. */
 export const formatClient = (program: string, seconds: number): string =>
-  `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/${program} 'host=10.77.0.100 user=shop sslmode=disable connect_timeout=${2 * seconds} tcp_user_timeout=${1000 * seconds} keepalives_idle=1 keepalives_interval=1'`;
+  `env PGPASSWORD=secret ${BINDIR}/${program} 'host=10.77.0.100 user=shop sslmode=disable connect_timeout=${2 * seconds} tcp_user_timeout=${1000 * seconds} keepalives_idle=1 keepalives_interval=1'`;
 
 /** On a lab host, the service that does this at boot sometimes fails. */
 export const CREATE_RUN_FOLDER =
   'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
 
+/** The commands in a file of this folder, in which `$version` is that of the hosts' PostgreSQL. */
+export function readPgsqlmsParts(file: string, nodes: readonly string[]): ReturnType<typeof splitParts> {
+  const text = readFileSync(new URL(file, import.meta.url), 'utf8');
+  return splitParts(text.replaceAll('$version', POSTGRESQL_VERSION).trim().split('\n'), nodes);
+}
+
 /** Creates the cluster that `docs/operating/pgsqlms.md` assumes. */
 export async function setUpPgsqlms(hosts: Computers, nodes: readonly string[]): Promise<void> {
-  const text = readFileSync(new URL('pgsqlms-set-up.txt', import.meta.url), 'utf8');
-  for (const part of splitParts(text.trim().split('\n'), nodes)) {
+  for (const part of readPgsqlmsParts('pgsqlms-set-up.txt', nodes)) {
     const names = part.hosts.filter(name => nodes.includes(name));
     await Promise.all(names.map(name => hosts.execute(name, ['set -e', ...part.commands].join('\n'))));
   }

@@ -1,11 +1,12 @@
 /** The two daemons for remote nodes, Debian's and ours, for lab hosts, guests and containers. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, type Hosts } from './hosts.ts';
+import { isInRoot } from './hosts-root.ts';
 import { findBuiltPackage, sharePackage } from './lab-test.ts';
 
 export type DaemonKind = 'debian' | 'ours';
@@ -39,7 +40,7 @@ function findPackage(kind: DaemonKind): string | undefined {
 /** Why this machine cannot run the daemon, if it cannot. */
 export function findDaemonObstacle(kind: DaemonKind): string | undefined {
   if (kind === 'ours') return undefined;
-  if (!existsSync('/usr/sbin/crm_attribute')) return 'the package pacemaker-cli-utils is not installed';
+  if (!isInRoot('/usr/sbin/crm_attribute')) return 'the package pacemaker-cli-utils is not installed';
   return findPackage(kind) === undefined ? 'apt-get cannot download the package pacemaker-remote' : undefined;
 }
 

@@ -1,18 +1,18 @@
 /** Debian's `sbd`, unmodified: it judges the health of a node by its quorum and by `pacemakerd`, and resets the host. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
+import { findMissingFile } from './hosts-root.ts';
 import { buildPresentPackage } from './lab-test.ts';
 
 const WATCHDOG_SECONDS = 10;
 /** Lost after a boot. */
 const MARKER = '/run/not-reset';
 
-const skip = findObstacle() ?? (existsSync('/usr/sbin/sbd') ? false : 'sbd is not installed');
+const skip = findObstacle() ?? findMissingFile(['/usr/sbin/sbd']) ?? false;
 
 for (const withDisk of [false, true]) {
   test(`sbd ${withDisk ? 'with a disk' : 'without disks'}`, { skip, timeout: 900_000 }, async context => {

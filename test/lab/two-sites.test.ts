@@ -15,9 +15,7 @@ const EAST = ['node1', 'node2'];
 const WEST = ['node3', 'node4'];
 const ARBITRATOR = 'node5';
 const LEASE_SECONDS = 20;
-const BOOTH_FILES = [
-  join(process.env.LAB_ROOT ?? '$LAB_ROOT', 'usr/lib/ocf/resource.d/pacemaker/booth-site'),
-];
+const BOOTH_FILES = ['/usr/lib/ocf/resource.d/pacemaker/booth-site'];
 const SLOW_MS = 150_000;
 
 const shortenLease = (script: string): string =>

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readGuide } from '../manual/guides.ts';
+import { findMissingFile } from './hosts-root.ts';
 import { LIBVIRT_FILES, prepareMachine } from './libvirt.ts';
 import { readParts } from './manual.ts';
 import { type RemoteCluster, testWithRemotes } from './remote-cluster.ts';
@@ -105,12 +106,11 @@ async function interruptMigration(cluster: RemoteCluster, hit: () => Promise<unk
   assert.equal((await readGuest(cluster)).host, 'node1');
 }
 
-const missing = LIBVIRT_FILES.find(path => !existsSync(path));
 const layout = {
   kind: 'ours',
   members: 2,
   remotes: 1,
-  obstacle: missing && `${missing} is not installed`,
+  obstacle: findMissingFile(LIBVIRT_FILES),
 } as const;
 
 testWithRemotes('a machine of libvirt', layout, async (cluster, context) => {

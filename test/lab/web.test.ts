@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage } from './lab-test.ts';
 import { OPEN_TO_NETWORK } from './web-server.ts';
 
 const CURL =
@@ -13,7 +14,7 @@ test('a login on one server is valid on another, whose certificate has the same 
 }, async context => {
   const hosts = await Hosts.start(2);
   context.after(() => hosts.stop());
-  await new Cluster(hosts).start(buildPackage(hosts.sharedFolder, '0.0.1'));
+  await new Cluster(hosts).start(buildPresentPackage(hosts));
   for (const host of hosts.names) await hosts.execute(host, OPEN_TO_NETWORK);
   await hosts.execute('node1', 'useradd -G haclient alice && echo alice:a-long-password | chpasswd');
   const call = (url: string, options = '') =>

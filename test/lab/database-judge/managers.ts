@@ -1,7 +1,7 @@
 /** Each leaves a primary with standbys that have these settings, and admit passwords from the lab's network. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { CREATE_RUN_FOLDER, DATA } from '../postgresql.ts';
+import { BINDIR, CREATE_RUN_FOLDER, DATA, SETTINGS } from '../postgresql.ts';
 import { createSite } from '../postgresql-site.ts';
 import { PGBOUNCER } from './pool.ts';
 import type { Roles, Servers } from './servers.ts';
@@ -13,7 +13,7 @@ const getAddress = (node: string): string => node.replace('node', '10.77.0.');
 async function startAgent({ hosts, nodes }: Servers, settings: Settings): Promise<void> {
   const site = await createSite(hosts);
   const lines = Object.entries(settings).map(([name, value]) => `${name} = '${value}'\n`);
-  await hosts.writeFile('/etc/postgresql/15/main/conf.d/judge.conf', lines.join(''));
+  await hosts.writeFile(`${SETTINGS}/conf.d/judge.conf`, lines.join(''));
   // Of two nodes, one must win the race to fence the other.
   if (nodes.length === 2) await site.run('node1', 'crm_resource -r power -p pcmk_delay_base -v node1:5s');
   await site.follow('operating/replicated-database.md', 'crm_mon');
@@ -36,7 +36,7 @@ const configurePatroni = (nodes: readonly string[], name: string, settings: Sett
     listen: '0.0.0.0:5432',
     connect_address: `${getAddress(name)}:5432`,
     data_dir: DATA,
-    bin_dir: '/usr/lib/postgresql/15/bin',
+    bin_dir: BINDIR,
     basebackup: { checkpoint: 'fast' },
     authentication: {
       replication: { username: 'replicator', password: 'secret' },

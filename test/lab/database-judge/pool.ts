@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from '../hosts.ts';
 import { readPage } from '../manual.ts';
 import { POOLER_SECTION } from '../pooler.ts';
+import { BINDIR } from '../postgresql.ts';
 import { AS_POSTGRES } from '../postgresql-site.ts';
 import { HEAL_MS, type Servers } from './servers.ts';
 
@@ -27,7 +28,7 @@ const PACES = [
 const CLIENT = `export PGPASSWORD=secret PGSSLMODE=disable PGCONNECT_TIMEOUT=5
 while true; do
   printf '%s\\n' '\\echo connected' "INSERT INTO pooled SELECT gen_random_uuid() FROM pg_sleep($3) RETURNING id \\\\watch $4" |
-    /usr/lib/postgresql/15/bin/psql -XqAt -v ON_ERROR_STOP=1 "$2" 2>/dev/null | {
+    ${BINDIR}/psql -XqAt -v ON_ERROR_STOP=1 "$2" 2>/dev/null | {
     ending=refused
     while read -r line; do
       if [ "$line" = connected ]; then ending=failed; elif [ -n "$line" ]; then echo "$1 $EPOCHREALTIME committed $line"; fi

@@ -4,6 +4,8 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Hosts, waitUntil } from '../hosts.ts';
+import { POSTGRESQL_VERSION } from '../hosts-root.ts';
+import { BINDIR } from '../postgresql.ts';
 import { AS_POSTGRES } from '../postgresql-site.ts';
 
 export const HEAL_MS = 180_000;
@@ -48,7 +50,7 @@ export class Servers {
     await this.hosts.control('boot', ...this.nodes);
     await this.executeOnNodes(
       node => `disk=${this.locate(node)}; mountpoint $disk; chown postgres: $disk-second; ln -s $disk-second ${SECOND_DISK}
-      cd /var/lib/postgresql; cp -a 15/. $disk; rm -r 15; ln -s $disk 15`,
+      cd /var/lib/postgresql; cp -a ${POSTGRESQL_VERSION}/. $disk; rm -r ${POSTGRESQL_VERSION}; ln -s $disk ${POSTGRESQL_VERSION}`,
     );
   }
 
@@ -104,7 +106,7 @@ export class Servers {
       this.locate('writer'),
       `export PGPASSWORD=secret PGSSLMODE=disable
       for ((id = $2; ; id += ${this.nodes.length})); do
-        timeout -s KILL 2 /usr/lib/postgresql/15/bin/psql -Xq -h $1 -U shop postgres -c "INSERT INTO orders VALUES ($id)" &&
+        timeout -s KILL 2 ${BINDIR}/psql -Xq -h $1 -U shop postgres -c "INSERT INTO orders VALUES ($id)" &&
           echo "$id $EPOCHREALTIME" >>${this.locate('confirmed')}
         sleep 0.25
       done >/dev/null 2>&1`,
