@@ -1,7 +1,13 @@
 /** The tests that follow the guides of the manual. Each runs on Debian 12, and as a campaign on Debian 13. */
 
 /** A name stands for `test/lab/NAME.test.ts`. */
-export const GUIDES_ON_HOSTS: readonly string[] = ['guide'];
+export const GUIDES_ON_HOSTS: readonly string[] = Object.values({
+  start: 'guide installation adopt keepalived-guide',
+  applications: 'own-application quadlet agents-manual shared-storage virtual-machines',
+  postgresql: 'postgresql-set-up postgresql-backups postgresql-upgrade database-manual',
+  otherDatabases: 'mariadb-guide galera-set-up redis-set-up',
+  operations: 'two-nodes-manual fencing-manual remote web git drill restore sudo',
+}).flatMap(names => names.split(' '));
 
 /** These need a kernel of their own, and are in `test/guests`. */
 export const GUIDES_IN_GUESTS: readonly string[] = ['drbd', 'nfs', 'gfs2'];

@@ -137,6 +137,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/stateless': { minutes: 10 },
   'lab/two-sites': { needs: [DEBIAN_13], minutes: 15 },
   'lab/uutils': { needs: [DEBIAN_13], minutes: 8 },
+  'lab/valkey': { needs: [DEBIAN_13] },
 };
 
 function createLabJob(
@@ -158,12 +159,18 @@ function createLabJob(
 
 const GUEST_SETTINGS: LabSettings = { needs: [GUESTS], minutes: 30, runsAlone: true };
 
+/** The hosts have the packages of their own root. These are the needs on the machine. */
+const DEBIAN_13_NEEDS: Readonly<Record<string, readonly Need[]>> = {
+  installation: [RPM],
+  'postgresql-backups': [needPostgresql(18)],
+};
+
 /** The tests that follow a guide, on the system that a new user installs. */
 const listDebian13Jobs = (): readonly JobDefinition[] => [
   ...GUIDES_ON_HOSTS.map(name =>
     createLabJob(`debian-13/${name}`, `test/lab/${name}.test.ts`, {
       minutes: LAB_SETTINGS[`lab/${name}`]?.minutes ?? 4,
-      needs: [DEBIAN_13],
+      needs: [DEBIAN_13, ...(DEBIAN_13_NEEDS[name] ?? [])],
     }),
   ),
   ...GUIDES_IN_GUESTS.map(name =>
