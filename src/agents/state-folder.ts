@@ -4,8 +4,14 @@ import { replaceFileSync } from '../system/replace-file.ts';
 import { runAsRoot } from './account.ts';
 import { readText } from './files.ts';
 
+export interface CommonState {
+  readonly expectsServer: boolean;
+  /** The last decision of each topic. */
+  readonly logged?: Readonly<Record<string, string>>;
+}
+
 /** The state of a started database between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
-export class StateFolder<State extends { readonly expectsServer: boolean }, File extends string> {
+export class StateFolder<State extends CommonState, File extends string> {
   readonly path: string;
 
   constructor(path: string) {
@@ -42,8 +48,16 @@ export class StateFolder<State extends { readonly expectsServer: boolean }, File
     return text === undefined ? undefined : JSON.parse(text);
   }
 
-  update(change: Partial<State>): void {
+  update(change: Partial<State> | Pick<CommonState, 'logged'>): void {
     this.write('state', JSON.stringify({ expectsServer: false, ...this.state, ...change }));
+  }
+
+  /** Each monitor decides again, so only a change is logged. */
+  logChange(topic: string, text: string, log: (line: string) => void): void {
+    const logged = this.state?.logged;
+    if (logged?.[topic] === text) return;
+    log(`${topic}: ${text}`);
+    this.update({ logged: { ...logged, [topic]: text } });
   }
 
   clear(): void {

@@ -31,10 +31,5 @@ export function readLogEnd(instance: Instance): readonly string[] {
   }
 }
 
-/** Each monitor decides again, so only a change is logged. */
-export function logDecision({ instance, run }: Context, topic: string, text: string): void {
-  const logged = run.state?.logged;
-  if (logged?.[topic] === text) return;
-  log(instance, `${topic}: ${text}`);
-  run.update({ logged: { ...logged, [topic]: text } });
-}
+export const logDecision = ({ instance, run }: Context, topic: string, text: string): void =>
+  run.logChange(topic, text, line => log(instance, line));

@@ -1,12 +1,12 @@
 /** The state of a started resource between its actions. */
 
 import type { Leader } from '../agents/background-job.ts';
-import { StateFolder } from '../agents/state-folder.ts';
+import { type CommonState, StateFolder } from '../agents/state-folder.ts';
 import type { ClusterSettings } from '../core/postgresql/cluster-settings.ts';
 import type { SettingsReport } from '../core/replication/settings-report.ts';
 
 /** Times are seconds since the boot. */
-interface RunState {
+interface RunState extends CommonState {
   /** False while the copy has no usable data, is being repaired, or awaits the monitor after its demotion or crash. */
   readonly expectsServer: boolean;
   readonly hasCrashed?: boolean;
@@ -76,8 +76,6 @@ interface RunState {
   readonly untriedSettings?: string | undefined;
   /** The last look at the files of the unlogged tables. */
   readonly unlogged?: { readonly mayHaveRows: boolean; readonly until: number };
-  /** The last decision of each topic. */
-  readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */
   readonly attempts?:
     | {

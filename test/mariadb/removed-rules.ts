@@ -12,7 +12,7 @@ export const REMOVED_RULES = {
     from: 'const statements = [',
     to: 'endedUsers.clear();\nhad.clear();\nconst statements = [',
     test: 'rule 2: a former standby',
-    failure: /only the standby confirms/,
+    failure: /a replica outside of the cluster confirms commits/,
   },
   3: {
     file: 'databases/mariadb/agent/link.ts',

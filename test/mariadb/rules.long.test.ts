@@ -1,6 +1,6 @@
 /** The accident behind each rule of docs/internals/mariadb.md, with real servers. `removed-rules.long.test.ts` takes the rules away. */
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -8,6 +8,8 @@ import { STAMP_FILE } from '../../src/core/mariadb/files.ts';
 import { listRelayFiles } from '../../src/databases/mariadb/agent/server-process.ts';
 import { adoptData, giveUpData } from '../../src/databases/mariadb/data-folder.ts';
 import { createSite, isPending, needsMariaDb } from './site.ts';
+
+const isBegin = ({ Event_type }) => Event_type === 'Gtid';
 
 describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency: 2 }, () => {
   test('rule 1: a commit waits for a silent standby until the record no longer names it', async context => {
@@ -47,14 +49,12 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     // Its agent does not run any more, so its server keeps the link that confirms.
     former.isStarted = false;
     await site.notify('pre-stop', { stop: former }, [primary]);
-    await third.monitor();
-    await primary.monitor();
+    await site.monitorUntil(() => site.standby === third, site.started, 45_000);
     await wait(2000);
 
     const thaw = third.freeze();
     const outcome = primary.order();
     assert.ok(await isPending(outcome, 2000), 'only the standby confirms');
-    assert.equal(site.standby, third);
 
     thaw();
     await outcome;
@@ -113,6 +113,33 @@ describe('the rules of the agent for MariaDB', { skip: needsMariaDb, concurrency
     assert.deepEqual(await standby.listOrders(), site.confirmed, 'lost orders');
     assert.equal(await standby.readValue('SELECT COUNT(*) FROM shop.notes'), 1);
   });
+
+  for (const [place, findEvent] of Object.entries({
+    'before the first commit that is left': events => events.findLast(isBegin),
+    'in the last commit': events => events.at(-2),
+  }))
+    test(`rule 3: a standby whose relay log is damaged ${place} is not promoted`, async context => {
+      const site = await createSite(context);
+      const { primary, standby } = site;
+      await standby.query('STOP SLAVE SQL_THREAD');
+      await primary.order(1);
+      const file = listRelayFiles(standby.instance).at(-1);
+      const { Pos } = findEvent(await standby.query(`SHOW RELAYLOG EVENTS IN '${file}'`));
+      await primary.losePower();
+      await standby.losePower();
+
+      const path = join(standby.instance.data, file);
+      writeFileSync(path, readFileSync(path).fill(0, Pos, Pos + 19));
+      await standby.perform('start');
+      await site.monitorUntil(() => /cannot apply its relay log/.test(standby.state));
+      assert.equal(await site.elect(), undefined);
+      assert.equal(await standby.run('promote'), 1);
+
+      await primary.perform('start');
+      await site.monitorUntil(() => primary.score > 0);
+      assert.equal(await site.elect(), primary);
+      await site.assertWhole();
+    });
 
   test('rule 3: the relay log outlasts a STOP SLAVE by a person', async context => {
     const site = await createSite(context);

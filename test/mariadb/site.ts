@@ -358,12 +358,8 @@ export class Site extends AgentCluster<Host> {
   }
 
   /** Runs the monitors of these hosts, none of which may fail. */
-  async monitorUntil(condition, hosts = this.started) {
-    for (
-      const end = Date.now() + Number(process.env.PATIENCE ?? 120_000);
-      Date.now() < end;
-      await wait(100)
-    ) {
+  async monitorUntil(condition, hosts = this.started, patienceMs = Number(process.env.PATIENCE ?? 120_000)) {
+    for (const end = Date.now() + patienceMs; Date.now() < end; await wait(100)) {
       for (const host of hosts) {
         const status = await host.monitor();
         if (status !== 0 && status !== 8)

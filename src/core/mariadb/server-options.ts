@@ -34,6 +34,8 @@ export const FIXED_OPTIONS = {
   skip_slave_start: 'ON',
   slave_skip_errors: 'OFF',
   slave_parallel_threads: '0',
+  // The agent finds the events behind a damaged one by their checksums.
+  binlog_checksum: 'CRC32',
 
   // Root and its events pass `read_only`, but not `transaction_read_only` (rule 7).
   read_only: 'ON',

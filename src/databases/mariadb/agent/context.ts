@@ -1,7 +1,7 @@
 import type { Problem } from '../../../agents/action.ts';
 import type { Leader } from '../../../agents/background-job.ts';
 import type { ClusterLink } from '../../../agents/cluster-link.ts';
-import { StateFolder } from '../../../agents/state-folder.ts';
+import { type CommonState, StateFolder } from '../../../agents/state-folder.ts';
 import type { Gtid } from '../../../core/mariadb/gtid.ts';
 import type { Position } from '../../../core/replication/position.ts';
 import type { Instance } from '../instance.ts';
@@ -23,7 +23,7 @@ export interface CachedValues {
 }
 
 /** Times are seconds since the boot. */
-interface RunState {
+interface RunState extends CommonState {
   /** False while the node has no data of its own, gets a new copy, or awaits the promotion of its successor. */
   readonly expectsServer: boolean;
   /** The process that the agent has started. */
@@ -36,8 +36,6 @@ interface RunState {
   /** Since when a crashed primary has left its start for later. */
   readonly deferredSince?: number | undefined;
   readonly cache?: { readonly [name in keyof CachedValues]?: Cached<CachedValues[name]> };
-  /** The last decision of each topic. */
-  readonly logged?: Readonly<Record<string, string>>;
 
   /** The generation of the write with which the agent has promoted this server. */
   readonly generation?: number | undefined;

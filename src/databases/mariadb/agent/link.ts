@@ -4,21 +4,18 @@
  * A standby confirms a commit when that is in its relay log, and applies it later. `CHANGE MASTER` deletes that log, and so does a
  * `START SLAVE` while both threads are stopped. So a link ends only by `drain`, which first applies all of it (rule 3).
  */
-import type { Gtid } from '../../../core/mariadb/gtid.ts';
-import { type Backlog, type Scan, scanEvent } from '../../../core/mariadb/relay-log.ts';
+import type { Backlog } from '../../../core/mariadb/relay-log.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { AGENT_USER, Client, quote, Refusal, Silence } from '../client.ts';
+import { AGENT_USER, Client, quote, Silence } from '../client.ts';
 import { derivePassword } from '../side-files.ts';
 import { nameStandbyUser, REPLICA_USER } from './accounts.ts';
 import type { Primary } from './cluster.ts';
 import type { Context } from './context.ts';
 import { log } from './log.ts';
+import { FIRST_OFFSET, readRelayLog } from './relay-log.ts';
 import { type Link, type ReplicaFacts, readReplicaFacts } from './replica-facts.ts';
 import { listRelayFiles } from './server-process.ts';
 
-const UNREADABLE_EVENT = 1220;
-/** A log begins with four bytes that name its format. */
-const FIRST_OFFSET = 4;
 /** A replica is stuck after so many errors at one position. */
 const MAX_FAILURES = 3;
 const STOP_PATIENCE_MS = 1500;
@@ -35,53 +32,27 @@ function countFailure({ run }: Context, { position: { lsn } }: ReplicaFacts, rea
   run.update({ failures: { lsn, reason, count: (last?.lsn === lsn ? last.count : 0) + 1 } });
 }
 
-interface EventRow {
-  readonly Pos: number;
-  readonly Event_type: string;
-  readonly Info: string | null;
-}
-
-async function findBacklog(
-  { instance }: Context,
-  client: Client,
-  state: readonly Gtid[],
-): Promise<Backlog | undefined> {
-  let scan: Scan = {};
-  for (const file of listRelayFiles(instance)) {
-    try {
-      await client.forEachRow<EventRow>(`SHOW RELAYLOG EVENTS IN ${quote(file)}`, row => {
-        scan = scanEvent(scan, { file, offset: row.Pos, type: row.Event_type, info: row.Info ?? '' }, state);
-      });
-    } catch (error) {
-      // A power cut can leave half an event at the end of a file. The server has not synced it, so it has not confirmed it.
-      const isUnreadable = error instanceof Refusal && error.errno === UNREADABLE_EVENT;
-      if (!isUnreadable) throw error;
-    }
-  }
-  return scan.backlog;
-}
-
 /** With a place in the relay log, `CHANGE MASTER` keeps that log. */
 const formatRelayPlace = ({ file, offset }: Pick<Backlog, 'file' | 'offset'>): string =>
   `master_use_gtid = no, relay_log_file = ${quote(file)}, relay_log_pos = ${offset}`;
 
 /** Applies the relay log by file and position. Returns false if nothing in it is left. */
-async function beginRescue(
-  context: Context,
-  client: Client,
-  { link, state }: ReplicaFacts,
-): Promise<boolean> {
+async function beginRescue(context: Context, client: Client, facts: ReplicaFacts): Promise<boolean> {
   const { instance, run } = context;
   const [file] = listRelayFiles(instance);
   if (file === undefined) return false;
 
   // A server reads its relay log only while it has a link. This one never connects.
-  if (link === undefined)
+  if (facts.link === undefined)
     await client.query(
       `CHANGE MASTER TO master_host = 'relay.invalid', ${formatRelayPlace({ file, offset: FIRST_OFFSET })}`,
     );
 
-  const backlog = await findBacklog(context, client, state);
+  const { backlog, damagedFile } = await readRelayLog(instance, client, facts.state);
+  if (damagedFile !== undefined) {
+    countFailure(context, facts, `its relay log ${damagedFile} is damaged`);
+    return true;
+  }
   if (backlog === undefined) return false;
 
   log(instance, `the relay log is applied from ${backlog.file}, byte ${backlog.offset}`);
@@ -105,10 +76,11 @@ async function stopReceiving({ instance }: Context, client: Client): Promise<voi
 }
 
 /** Does not wait for the transactions. Returns whether the link has ended. */
-async function continueDrain(context: Context, client: Client): Promise<boolean> {
-  let facts = await readReplicaFacts(context, client);
-  if (facts.isAtEnd) return true;
+async function continueDrain(context: Context, client: Client, earlierFacts: ReplicaFacts): Promise<boolean> {
+  if (earlierFacts.isAtEnd) return true;
 
+  // While it receives, the server can confirm a commit after the last look at its backlog.
+  let facts = earlierFacts;
   if (facts.link?.isReceiving) {
     await stopReceiving(context, client);
     facts = await readReplicaFacts(context, client);
@@ -118,7 +90,9 @@ async function continueDrain(context: Context, client: Client): Promise<boolean>
   const { link, hasBacklog } = facts;
   if (link?.isApplying && hasBacklog) return false;
 
+  // Without the count, a transaction that always fails would be tried for ever.
   if (link?.failure !== undefined) countFailure(context, facts, link.failure);
+  // With both threads stopped, as after a restart, only the files show whether confirmed commits are left.
   if (!link?.isApplying && (await beginRescue(context, client, facts))) return false;
 
   await client.query(['STOP SLAVE', 'RESET SLAVE ALL']);
@@ -130,8 +104,9 @@ async function continueDrain(context: Context, client: Client): Promise<boolean>
 export async function drain(context: Context, client: Client, patienceMs: number): Promise<boolean> {
   let hasEnded = false;
   await waitUntil(async () => {
-    if (describeDeadEnd(context, await readReplicaFacts(context, client)) !== undefined) return true;
-    hasEnded = await continueDrain(context, client);
+    const facts = await readReplicaFacts(context, client);
+    if (describeDeadEnd(context, facts) !== undefined) return true;
+    hasEnded = await continueDrain(context, client, facts);
     return hasEnded;
   }, patienceMs);
   return hasEnded;

@@ -15,10 +15,5 @@ export function log({ account, log: path }: Instance, text: string): void {
   }
 }
 
-/** Each monitor decides again, so only a change is logged. */
-export function logDecision({ instance, run }: Context, topic: string, text: string): void {
-  const logged = run.state?.logged;
-  if (logged?.[topic] === text) return;
-  log(instance, `${topic}: ${text}`);
-  run.update({ logged: { ...logged, [topic]: text } });
-}
+export const logDecision = ({ instance, run }: Context, topic: string, text: string): void =>
+  run.logChange(topic, text, line => log(instance, line));

@@ -9,7 +9,7 @@ import { SCORES } from '../../../core/replication/states.ts';
 import { type Client, Refusal } from '../client.ts';
 import { drawId, readStamp, writeStamp } from '../data-folder.ts';
 import { changeAccounts } from './accounts.ts';
-import { publish, readCluster } from './cluster.ts';
+import { publish, type Reading, readCluster } from './cluster.ts';
 import type { Context } from './context.ts';
 import { drain } from './link.ts';
 import { log } from './log.ts';
@@ -19,7 +19,7 @@ import { observeReplica } from './replica.ts';
 import { HOLD_COMMITS, RELEASE_COMMITS, readPrimaryFacts } from './semi-sync.ts';
 import { admitWrites, endSessions } from './sessions.ts';
 import { chooseStandby } from './standby-choice.ts';
-import { mustWaitForCopy } from './strict-copy.ts';
+import { forgetRestart, mustWaitForCopy } from './strict-copy.ts';
 
 function drawServerId(position: Position): number {
   const id = drawId();
@@ -32,7 +32,6 @@ function setWasPrimary({ instance }: Context, wasPrimary: boolean): void {
 
 /** A crash between the confirmation of a commit and its application must not leave it behind. */
 async function applyRelayLog(context: Context, client: Client): Promise<void> {
-  if (await drain(context, client, 0)) return;
   if (await drain(context, client, 200)) return;
 
   // A dump or a long query can hold a lock that the relay log needs.
@@ -41,8 +40,53 @@ async function applyRelayLog(context: Context, client: Client): Promise<void> {
     throw new Error('the server has not applied its relay log');
 }
 
+/** The record must name this node as the primary. */
+async function beginTimeline(
+  context: Context,
+  client: Client,
+  { generation, position }: { readonly generation: number; readonly position: Position },
+): Promise<void> {
+  const { lsn } = position;
+  setWasPrimary(context, true);
+  context.run.update({
+    generation,
+    isServing: false,
+    samples: { older: lsn, newer: lsn, newerAt: uptime() },
+    setbacks: [],
+  });
+
+  // With its old id, or without a commit of its own, the server could give the GTID of a transaction that only another copy has to a
+  // different one. That copy would then replicate without an error (rule 5).
+  const id = drawServerId(position);
+  await client.query([
+    RELEASE_COMMITS,
+    `SET GLOBAL server_id = ${id}`,
+    `SET SESSION server_id = ${id}`,
+    'SET GLOBAL rpl_semi_sync_slave_enabled = OFF',
+  ]);
+  await commitProbe(client);
+}
+
+/** Admits the clients, and invites a standby. */
+async function beginService(context: Context, client: Client, reading: Reading): Promise<void> {
+  if (context.isStrict) await client.query(HOLD_COMMITS);
+  const waitsForCopy = mustWaitForCopy(context, reading);
+  if (!waitsForCopy) await admitWrites(client);
+
+  const facts = await readPrimaryFacts(client);
+  context.run.update({ isServing: true, waitsForCopy, promotedAt: facts.position });
+
+  // The replicas connect in the notification after this action, so the first monitor can enter the standby.
+  const { node } = await chooseStandby(context, reading, { facts });
+  await announceStandby(context, client, reading, node);
+  await publish(context, { state: describePrimary(context, reading, facts), score: SCORES.primary });
+
+  // A promotion that is interrupted before this line must find the reason for its wait again.
+  forgetRestart(context);
+}
+
 export async function promoteServer(context: Context, client: Client): Promise<void> {
-  const { instance, cluster, resource, run } = context;
+  const { instance, cluster, resource } = context;
   await applyRelayLog(context, client);
 
   const reading = await readCluster(context);
@@ -60,40 +104,8 @@ export async function promoteServer(context: Context, client: Client): Promise<v
   );
   await cluster.writeRecord(createRecordWrite(reading.properties, resource, record));
 
-  const { lsn } = facts.position;
-  setWasPrimary(context, true);
-  run.update({
-    generation: record.generation,
-    isServing: false,
-    samples: { older: lsn, newer: lsn, newerAt: uptime() },
-    setbacks: [],
-  });
-
-  // With its old id, or without a commit of its own, the server could give the GTID of a transaction that only another copy has to a
-  // different one. That copy would then replicate without an error (rule 5).
-  const id = drawServerId(facts.position);
-  await client.query([
-    RELEASE_COMMITS,
-    `SET GLOBAL server_id = ${id}`,
-    `SET SESSION server_id = ${id}`,
-    'SET GLOBAL rpl_semi_sync_slave_enabled = OFF',
-  ]);
-  await commitProbe(client);
-
-  if (context.isStrict) await client.query(HOLD_COMMITS);
-  const waitsForCopy = mustWaitForCopy(context, reading);
-  if (!waitsForCopy) await admitWrites(client);
-
-  const primaryFacts = await readPrimaryFacts(client);
-  run.update({ isServing: true, waitsForCopy, promotedAt: primaryFacts.position });
-
-  // The replicas connect in the notification after this action, so the first monitor can enter the standby.
-  const { node } = await chooseStandby(context, { ...reading, record }, { facts: primaryFacts });
-  await announceStandby(context, client, reading, node);
-  await publish(context, {
-    state: describePrimary(context, { record }, primaryFacts),
-    score: SCORES.primary,
-  });
+  await beginTimeline(context, client, { generation: record.generation, position: facts.position });
+  await beginService(context, client, { ...reading, record });
 }
 
 /** Waits for the running commits, and holds back all others, also those of root. Returns the statement that ends this. */

@@ -29,9 +29,10 @@ export function checkCopyIsPossible(
 /** For a promotion. At the set-up, all other nodes need a copy. */
 export function mustWaitForCopy({ instance, isStrict }: Context, { peers }: Reading): boolean {
   const wasRestarted = readSideFile(instance, 'awaits-copy') !== undefined;
-  deleteSideFile(instance, 'awaits-copy');
   return isStrict && (wasRestarted || (peers.length > 0 && peers.every(needsCopy)));
 }
+
+export const forgetRestart = ({ instance }: Context): void => deleteSideFile(instance, 'awaits-copy');
 
 export async function endWaitForCopy(
   { run, isStrict }: Context,
