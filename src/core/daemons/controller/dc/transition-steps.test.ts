@@ -342,6 +342,16 @@ test('no further run follows a final graph, a graph of pseudo events or one with
   );
 });
 
+test('a transition that has only notified is not repeated', () => {
+  const dc = startDc().plan(['notify r b']).clear();
+  assert.deepEqual(
+    acknowledge(dc, 'done')
+      .advance(5000)
+      .take(/is complete|^compute/),
+    [`log info: transition ${dc.state.dcState.lastTransition} is complete`],
+  );
+});
+
 test('after five further runs in a row the DC waits', () => {
   const dc = startDc();
   const synapses = [{ id: 0, priority: 0, actions: [parseAction('clear_failcount r b')], inputs: [] }];

@@ -263,12 +263,14 @@ function recordStalledActions(turn: Turn, actions: readonly GraphAction[]): void
 
 /**
  * A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one.
- * A delayed monitor is no progress either: each graph has it again until its first run.
+ * A delayed monitor is no progress either: each graph has it again until its first run. Nor is a notification, which leaves no
+ * record: without quorum, each graph announces the stops on the nodes that cannot be fenced.
  */
 const hasRunActions = (transition: ActiveTransition): boolean =>
   transition.index.actions.some(
     action =>
       action.kind !== 'pseudo_event' &&
+      action.operation !== 'notify' &&
       getActionPhase(transition, action.id) === 'confirmed' &&
       !isDelayedAction(action),
   );
