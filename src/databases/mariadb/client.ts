@@ -2,16 +2,13 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Connection, SqlError } from 'mariadb';
-import { waitAtMost } from '../../system/blocking-queue.ts';
+import { awaitAnswer, Silence } from '../answer.ts';
 import type { Instance } from './instance.ts';
 import { derivePassword } from './side-files.ts';
 
 export const AGENT_USER = 'pacemaker';
 
 const ANSWER_MS = 10_000;
-
-/** The server gives no answer in time. */
-export class Silence extends Error {}
 
 /** The server has refused the login or the statement, or has closed the connection. */
 export class Refusal extends Error {
@@ -51,15 +48,7 @@ function classify(error: unknown): Error {
     : new Refusal('MariaDB accepts no connection');
 }
 
-async function awaitAnswer<Result>(request: Promise<Result>, timeoutMs: number): Promise<Result> {
-  const settled = request.then(
-    result => ({ result }),
-    (error: unknown) => Promise.reject(classify(error)),
-  );
-  const answer = await waitAtMost(settled, timeoutMs);
-  if (answer === undefined) throw new Silence('MariaDB does not answer');
-  return answer.result;
-}
+const SERVER = { name: 'MariaDB', classify };
 
 export class Client implements Disposable {
   readonly #socket: Socket;
@@ -100,7 +89,7 @@ export class Client implements Disposable {
     });
 
     try {
-      return new Client(socket, await awaitAnswer(login, timeoutMs));
+      return new Client(socket, await awaitAnswer(SERVER, login, timeoutMs));
     } catch (error) {
       socket.destroy();
       throw error;
@@ -112,13 +101,13 @@ export class Client implements Disposable {
     statements: string | readonly string[],
     timeoutMs = ANSWER_MS,
   ): Promise<Result> {
-    return awaitAnswer(this.#connection.query<Result>([statements].flat().join(';\n')), timeoutMs);
+    return awaitAnswer(SERVER, this.#connection.query<Result>([statements].flat().join(';\n')), timeoutMs);
   }
 
   /** Passes each row on as it arrives, also those before an error. */
   async forEachRow<Row>(statement: string, use: (row: Row) => void): Promise<void> {
     const rows = this.#connection.queryStream(statement).on('data', use);
-    await awaitAnswer(once(rows, 'end'), 6 * ANSWER_MS);
+    await awaitAnswer(SERVER, once(rows, 'end'), 6 * ANSWER_MS);
   }
 
   /** For a command that the library lacks. Returns at the first answer, after which the connection is of no further use. */
@@ -127,7 +116,7 @@ export class Client implements Disposable {
     header.writeUIntLE(payload.length, 0, 3);
 
     this.#socket.removeAllListeners('data').write(Buffer.concat([header, payload]));
-    await awaitAnswer(once(this.#socket, 'data'), ANSWER_MS);
+    await awaitAnswer(SERVER, once(this.#socket, 'data'), ANSWER_MS);
     this.#socket.destroy();
   }
 

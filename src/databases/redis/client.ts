@@ -1,7 +1,7 @@
 /** A connection to Redis, and the two ways in which it fails. */
 import { createClient, ErrorReply } from '@redis/client';
 import { describeError } from '../../core/base/failure.ts';
-import { waitAtMost } from '../../system/blocking-queue.ts';
+import { awaitAnswer, Silence } from '../answer.ts';
 
 export type Fields = Readonly<Record<string, string | undefined>>;
 export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
@@ -11,8 +11,6 @@ export interface Login {
   readonly password: string;
 }
 
-/** The server gives no answer in time, or only that a script keeps it busy. */
-export class Silence extends Error {}
 /** Nothing listens at the address. */
 export class Absence extends Silence {}
 /** The server runs, and has refused the command or closed the connection. `code` is the first word of its reply, such as `OOM`. */
@@ -39,15 +37,7 @@ function classify(error: unknown): Error {
   return refusal.code === 'BUSY' ? new Silence('a script keeps the server busy') : refusal;
 }
 
-async function awaitAnswer<Result>(request: Promise<Result>): Promise<Result> {
-  const settled = request.then(
-    result => ({ result }),
-    (error: unknown) => Promise.reject(classify(error)),
-  );
-  const answer = await waitAtMost(settled, ANSWER_MS);
-  if (answer === undefined) throw new Silence('the server does not answer');
-  return answer.result;
-}
+const SERVER = { name: 'the server', classify };
 
 export class Client implements Disposable {
   readonly #connection;
@@ -72,7 +62,7 @@ export class Client implements Disposable {
 
     const client = new Client(address);
     try {
-      await awaitAnswer(client.#connection.connect());
+      await awaitAnswer(SERVER, client.#connection.connect(), ANSWER_MS);
       if (login !== undefined) await client.send('AUTH', login.user, login.password);
       return client;
     } catch (error) {
@@ -83,7 +73,7 @@ export class Client implements Disposable {
   }
 
   send<Reply = string>(...words: readonly string[]): Promise<Reply> {
-    return awaitAnswer(this.#connection.sendCommand<Reply>([...words]));
+    return awaitAnswer(SERVER, this.#connection.sendCommand<Reply>([...words]), ANSWER_MS);
   }
 
   async readInfo(...sections: readonly string[]): Promise<Fields> {

@@ -6,7 +6,8 @@
  */
 import type { Backlog } from '../../../core/mariadb/relay-log.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { AGENT_USER, Client, quote, Silence } from '../client.ts';
+import { Silence } from '../../answer.ts';
+import { AGENT_USER, Client, quote } from '../client.ts';
 import { derivePassword } from '../side-files.ts';
 import { nameStandbyUser, REPLICA_USER } from './accounts.ts';
 import type { Primary } from './cluster.ts';

@@ -4,7 +4,8 @@ import { OCF } from '../../../core/model/operation-status.ts';
 import { formatState, SCORES } from '../../../core/redis/attributes.ts';
 import { findObstacle, planPromotion } from '../../../core/redis/election.ts';
 import { waitUntil } from '../../../system/wait-until.ts';
-import { Absence, Refusal, Silence } from '../client.ts';
+import { Silence } from '../../answer.ts';
+import { Absence, Refusal } from '../client.ts';
 import { nameStore } from '../store-name.ts';
 import type { Context } from './context.ts';
 import {

@@ -1,7 +1,8 @@
 /** A server that runs, but gives the agent no facts. A refusal is no failure, and a silence is one after a minute. */
 import { uptime } from 'node:os';
 import { formatState, SCORES } from '../../../core/redis/attributes.ts';
-import { type Refusal, Silence } from '../client.ts';
+import { Silence } from '../../answer.ts';
+import type { Refusal } from '../client.ts';
 import type { Context } from './context.ts';
 import { publish, readCluster, writeRecord } from './observe.ts';
 import { type ServerProcess, saveNotes } from './server-process.ts';
