@@ -18,7 +18,7 @@ const CREATE_ORDERS =
 const refuse = (hosts: Hosts, command: string, reason: RegExp): Promise<string> =>
   expectRefusal(hosts, command, { reason, stateCommand: STATE });
 
-/** The account of the installation has all rights, whatever the password of root. */
+/** The account of the installation has all rights, and does not need root's password. */
 const query = (hosts: Hosts, node: string, sql: string): Promise<string> =>
   hosts.execute(node, `runuser -u mysql -- mariadb -u mysql -BN <<'SQL'\n${sql}\nSQL`);
 

@@ -1,4 +1,4 @@
-/** The settings of Corosync's ring protocol that differ from its defaults. docs/reference/performance.md has the reasons. */
+/** The settings of Corosync's ring protocol that differ from its defaults. docs/operating/nodes.md has the reasons. */
 import { changeSections, changeSetting, findValue, type Section } from './document.ts';
 
 /**

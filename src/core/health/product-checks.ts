@@ -1,4 +1,4 @@
-/** What the health of a replicated database needs from its product. */
+/** The checks that each database product adds to the health of a replicated database. */
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { Copy, Database } from './databases.ts';
 import type { Finding } from './problems.ts';

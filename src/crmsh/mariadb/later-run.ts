@@ -79,7 +79,7 @@ function judgeCopies(facts: Facts, sourceName: string): readonly Copy[] | Failur
     isRepetition ? isForeign(copy) : copy.hasData || copy.isGivenUp || copy.mark !== undefined,
   );
 
-  // Without a primary, foreign data can be a backup that a person is putting back, and a copy can be the one that is promoted next.
+  // Without a primary, foreign data can be a person's restore, and each copy can be the next primary.
   const isLeaderless = findPromotedNode(request) === undefined;
   const endsConflict = (copy: Copy): boolean => !isRepetition && (isForeign(copy) || copy.isGivenUp);
   if (isLeaderless && !givenUp.every(endsConflict))

@@ -13,7 +13,7 @@ export const parseOptions = (text: string): readonly Option[] =>
     value,
   ]);
 
-/** The options of the administrator: those that MariaDB has printed, without those of the set-up's file. */
+/** Returns the administrator's options: MariaDB's printed ones, without the lines of the set-up's file. */
 export function readOptions({ printed, ownText }: Readonly<Record<'printed' | 'ownText', string>>): Options {
   const options = [...parseOptions(printed)];
   for (const [ownName, ownValue] of parseOptions(ownText)) {

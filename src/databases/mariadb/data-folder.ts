@@ -1,5 +1,5 @@
 /**
- * Tells the data that the agent has written from all others. Its files are inside the data folder, where no backup takes them, so a person
+ * Tells the agent's own data from all others. Its files are inside the data folder, where no backup takes them, so a person
  * who replaces the data also removes them.
  */
 import { randomInt } from 'node:crypto';

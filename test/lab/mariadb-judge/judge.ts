@@ -141,7 +141,7 @@ export class Judge implements Disposable {
     };
   }
 
-  /** Returns the roles if the database is whole, and otherwise what it lacks. */
+  /** Returns the roles if the database is whole, and otherwise its defect. */
   async #examine(since: number): Promise<Roles | string> {
     const order = this.confirmed.find(({ host, begin }) => host === ADDRESS && begin > since);
     if (order === undefined) return 'the address confirms no commit';

@@ -81,7 +81,7 @@ async function findConfirmed(
   { record, peers }: Reading,
   { local, facts }: { readonly local: Report; readonly facts: PrimaryFacts },
 ): Promise<Mark | undefined> {
-  // The primary sends only what it has synced.
+  // The primary sends only synced transactions.
   if (facts.isSemiSync) return peers.find(({ node }) => node === record?.standby)?.position;
 
   const hasNewCommits = facts.position.lsn > (local.mark?.lsn ?? 0);
