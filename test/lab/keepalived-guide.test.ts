@@ -31,15 +31,27 @@ const readProcesses = (servers: Hosts) => servers.executeOnAll('systemctl show -
 
 const findHolder = (servers: Hosts) => new Cluster(servers).findNodeOf('proxy-ip');
 
+/** Gives the HAProxy of node2 a backend that serves, and the guide's line that counts it. */
+async function addBackend(servers: Hosts): Promise<void> {
+  const [line] = /monitor fail if [^`]+/.exec(readPage(GUIDE));
+  await servers.execute('node2', 'systemd-run --unit shop python3 -m http.server 8500');
+  await waitUntil('the backend serves', () => servers.succeeds('node2', 'curl -sf http://127.0.0.1:8500/'));
+
+  await servers.execute(
+    'node2',
+    `printf '%s\\n' '  ${line.replace('BACKEND', 'shop')}' 'backend shop' '  server one 127.0.0.1:8500 check' >>/etc/haproxy/haproxy.cfg
+    systemctl reload haproxy && sleep 5 && curl -sf http://127.0.0.1:8404/alive`,
+  );
+  assert.equal(await findHolder(servers), 'node2');
+}
+
 /** `copy` gives node2 the configuration of node1, and reloads both. */
 async function answerWithErrors(servers: Hosts, copy: () => Promise<string>): Promise<void> {
   const processes = await readProcesses(servers);
   await servers.execute('node1', 'crm resource switchover proxy node2');
+  await addBackend(servers);
 
-  await servers.execute(
-    'node2',
-    "echo '  monitor fail if TRUE' >>/etc/haproxy/haproxy.cfg; systemctl reload haproxy",
-  );
+  await servers.execute('node2', 'systemctl stop shop');
   await waitUntil('the address has moved', async () => (await findHolder(servers)) === 'node1');
   await waitForLine(servers, '^CLUSTER WARN.*not serving.*503');
   await servers.execute(WITNESS, REQUEST);
@@ -107,5 +119,5 @@ testOnHosts(
       await hosts.execute('node1', 'test -e /run/not-reset');
     });
   },
-  [...PROXY_FILES, '/usr/sbin/keepalived'],
+  [...PROXY_FILES, '/usr/sbin/keepalived', '/usr/bin/python3'],
 );
