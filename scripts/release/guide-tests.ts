@@ -1,9 +1,9 @@
 /** The tests that follow the guides of the manual. Each runs on Debian 12, and as a campaign on Debian 13. */
 
-/** A name stands for `test/lab/NAME.test.ts`. */
+/** A name stands for `test/lab/NAME.test.ts`. The jobs `lab/quadlet`, `lab/two-sites` and `lab/valkey` run only on Debian 13. */
 export const GUIDES_ON_HOSTS: readonly string[] = Object.values({
   start: 'guide installation adopt keepalived-guide',
-  applications: 'own-application quadlet agents-manual shared-storage virtual-machines',
+  applications: 'own-application agents-manual shared-storage virtual-machines',
   postgresql: 'postgresql-set-up postgresql-backups postgresql-upgrade database-manual',
   otherDatabases: 'mariadb-guide galera-set-up redis-set-up',
   operations: 'two-nodes-manual fencing-manual remote web git drill restore sudo',

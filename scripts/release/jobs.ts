@@ -124,6 +124,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/postgresql-idle-cost': { needs: [PATRONI], runsAlone: true, measuredPaths: POSTGRESQL_AGENT },
   'lab/postgresql-judge': { variables: 'SERVERS=3 RANDOM_FAULTS=20', minutes: 45 },
   'lab/postgresql-subscriber': { needs: [needPostgresql(18)], minutes: 12 },
+  'lab/quadlet': { needs: [DEBIAN_13] },
   'lab/quiet-day': { minutes: 8 },
   'lab/recipes': { minutes: 12 },
   'lab/redis-life': { minutes: 10 },
