@@ -1,5 +1,6 @@
 /** Runs the commands of `docs/start/coming-from-keepalived.md`, and causes the faults that it describes. node3 is the witness. */
 import assert from 'node:assert/strict';
+import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { assertNoWarning } from './health.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
@@ -10,6 +11,8 @@ import { PROXY_FILES, SERVERS, WITNESS } from './proxy-site.ts';
 const GUIDE = 'start/coming-from-keepalived.md';
 const REQUEST = 'curl -sf -m 2 http://10.77.0.190:8404/alive';
 const PATIENCE_MS = 180_000;
+/** A hang within 30 s after a move counts as an overload that has followed the address, and does not move it back. */
+const OVERLOAD_WINDOW_MS = 35_000;
 
 /** The hosts have no watchdog: `sbd` resets them itself. */
 const adapt = (command: string): string =>
@@ -63,6 +66,7 @@ async function answerWithErrors(servers: Hosts, copy: () => Promise<string>): Pr
 }
 
 async function freezeProxy(servers: Hosts): Promise<void> {
+  await wait(OVERLOAD_WINDOW_MS);
   const processes = await readProcesses(servers);
   await servers.execute('node1', 'systemctl kill --signal STOP haproxy');
   await waitUntil('the other HAProxy answers', () => servers.succeeds(WITNESS, REQUEST));
