@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
-import { waitUntil } from './hosts.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
 import { POSTGRESQL_VERSION } from './hosts-root.ts';
 import { testOnHosts } from './lab-test.ts';
 import { readParts } from './manual.ts';
@@ -156,6 +156,19 @@ testOnHosts(
   [DATA, '/usr/bin/pgbackrest'],
 );
 
+/** `pg_upgradecluster` of Debian 13 demands the packages of the new version. Empty ones stand for the programs of `POSTGRESQL_BINDIR`. */
+async function registerPackages(hosts: Hosts, version: string): Promise<void> {
+  for (const name of [`postgresql-${version}`, `postgresql-client-${version}`]) {
+    await hosts.writeFile(
+      `/root/${name}/DEBIAN/control`,
+      `Package: ${name}\nVersion: 1\nArchitecture: all\n`,
+    );
+    await hosts.executeOnAll(
+      `dpkg -s ${name} || { dpkg-deb --build /root/${name} && dpkg -i /root/${name}.deb; }`,
+    );
+  }
+}
+
 testOnHosts(
   'a major upgrade keeps all rows',
   4,
@@ -165,6 +178,7 @@ testOnHosts(
     await site.client.start();
     await hosts.executeOnAll("echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config");
     const newVersion = await addVersion(hosts, POSTGRESQL_BINDIR);
+    await registerPackages(hosts, newVersion);
     const follow = openPage(site, 'operating/postgresql-changes.md');
     await follow('work_mem');
     await follow('local.conf', () => 'true');
