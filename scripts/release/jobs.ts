@@ -131,6 +131,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/redis-set-up': { minutes: 15 },
   'lab/repository': { needs: [RPM, BUSYBOX], minutes: 12 },
   'lab/reset-connections': { needs: [needPackages('firewalld')] },
+  'lab/restore-databases': { minutes: 8 },
   'lab/returned-host': { minutes: 7, runsAlone: true },
   'lab/rpm-managers': { needs: [RPM] },
   'lab/spare-node': { minutes: 12, runsAlone: true },

@@ -260,3 +260,9 @@ test('promotion: a standby with the history of a twin timeline is no older backu
     /b has changes/,
   );
 });
+
+test('without a record, the empty database of a new server is not said to have changes', () => {
+  const stranger = copy('b', { position: { ...first(1), system: '8' }, isAtEnd: true });
+  const view = look({ record: undefined, peers: [stranger] });
+  assert.equal(describe(planPromotion(view)), 'b has another database than a');
+});

@@ -198,6 +198,12 @@ function findMissingData({ record, local, peers, absent }: View, position: Posit
   // The recorded primary is no rival of its standby: the WAL that only the primary has is unconfirmed.
   const rivals = peers.filter(({ node }) => record === undefined || node === record.standby);
 
+  // On new servers, the empty databases of the installation stand beside a restored one. Neither has changes of the other.
+  const stranger = rivals.find(
+    peer => peer.position !== undefined && peer.position.system !== position.system,
+  );
+  if (stranger !== undefined) return `${stranger.node} has another database than ${local.node}`;
+
   // A standby from a backup without its history file would count as newer than its primary, and no node would be promoted.
   // The record and the marks vouch for the local copy. If the backup is from a twin timeline, its repair keeps its whole folder.
   const isOlderBackup = ({ position: other }: Report): boolean =>

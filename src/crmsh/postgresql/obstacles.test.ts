@@ -52,6 +52,12 @@ for (const [title, other, replaced, expected] of [
   ['is refused beside a primary', { role: 'primary' }, ['b'], /b runs as the primary/],
   ['is refused beside newer commits', { mark: at(101) }, [], /promote b, or give them up/],
   ['gives up newer commits on request', { mark: at(101) }, ['b'], /^$/],
+  [
+    'without a record chooses no database in silence',
+    { position: { ...at(1), system: 'new' }, mark: undefined },
+    [],
+    /^b has the data of another database than a: promote b, or give them up with replace=b/,
+  ],
 ] as const)
   test(`a takeover ${title}`, () =>
     assert.match(

@@ -127,7 +127,7 @@ export function listConflictObstacles(
 }
 
 export function listTakeoverObstacles(
-  { id, replaced }: Request,
+  { id, record, replaced }: Request,
   target: Copy,
   copies: readonly Copy[],
 ): readonly string[] {
@@ -148,6 +148,12 @@ export function listTakeoverObstacles(
     .flatMap(copy => {
       const remedy = `promote ${copy.name}, or give them up with replace=${copy.name} in this command`;
       if (copy.isManual) return `${copy.name} has data that were restored or promoted by hand: ${remedy}`;
+
+      // After a restore of the cluster, no record and no mark tell the restored database from the empty one of an installation.
+      const isOtherDatabase = copy.position !== undefined && copy.position.system !== position.system;
+      if (record === undefined && isOtherDatabase)
+        return `${copy.name} has the data of another database than ${name}: ${remedy}`;
+
       return holds(position, copy.mark)
         ? []
         : `${copy.name} has confirmed commits that ${name} lacks: ${remedy}`;

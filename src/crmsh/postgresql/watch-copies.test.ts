@@ -58,6 +58,16 @@ test('a takeover does not wait for a copy whose start has failed', async () => {
   assert.equal(status, 0);
 });
 
+test('a takeover on new servers names the script that stores the password', async () => {
+  const hosts = new DatabaseHosts();
+  const withoutPassword = { password: undefined, refusal: 'no password supplied' };
+  Object.assign(hosts.copies.a, { role: 'stopped', state: 'stopped', isStreaming: false }, withoutPassword);
+  hosts.afterPause = () => Object.assign(hosts.copies.b, { role: 'primary', state: 'primary' });
+  const { errors } = await hosts.crm('script run postgresql-takeover primary=b');
+  assert.match(errors, /password for the replication is missing on a: run "crm script run postgresql"/);
+  assert.doesNotMatch(errors, /firewall/);
+});
+
 test('the set-up ends within seconds if the login rules of a started server refuse the agent', async () => {
   const hosts = new DatabaseHosts();
   let seconds = 0;

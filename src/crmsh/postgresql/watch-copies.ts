@@ -5,7 +5,7 @@ import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../co
 import { parseState } from '../../core/cib/copy-attributes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { nameAttributes } from '../../core/postgresql/attributes.ts';
-import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
+import { findRestoredNode, formatScript } from '../../core/postgresql/restore-ban.ts';
 import { readCopyState } from '../../core/replication/states.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
@@ -49,6 +49,7 @@ function lookReady(states: States): boolean {
 interface Straggler {
   readonly name: string;
   readonly refusal: string | undefined;
+  readonly lacksPassword: boolean;
   /** Absent in a state that is no work towards streaming. */
   readonly progress: string | undefined;
 }
@@ -81,7 +82,8 @@ async function listStragglers(
     const state = states.get(copy.name) ?? '';
     if (copy.isStreaming && readCopyState(state).isStandby) return [];
     const refusal = copy.refusal && `${copy.name} cannot connect to ${primary.name}: ${copy.refusal}`;
-    return { name: copy.name, refusal, progress: readProgress(copy, state, primary) };
+    const lacksPassword = copy.password === undefined;
+    return { name: copy.name, refusal, lacksPassword, progress: readProgress(copy, state, primary) };
   });
 }
 
@@ -106,6 +108,17 @@ const listLastingRefusals = (checks: Checks): readonly string[] =>
   (checks.at(-1) ?? []).flatMap(({ name, refusal }) =>
     refusal && checks.at(-2)?.some(earlier => earlier.name === name && earlier.refusal) ? refusal : [],
   );
+
+/** New servers have no password, and only the set-up stores one. */
+function refuseMissingPasswords({ id }: Database, stragglers: readonly Straggler[]): Failure | undefined {
+  const names = stragglers.filter(({ lacksPassword }) => lacksPassword).map(({ name }) => name);
+  if (names.length === 0) return undefined;
+
+  const script = formatScript('postgresql', id, '').trim();
+  return failWith(
+    `the primary runs, but the password for the replication is missing on ${names.join(', ')}: run "${script}"`,
+  );
+}
 
 /** A repair that fails and begins again changes its state, too, but is no progress. */
 function makesProgress(checks: Checks, name: string): boolean {
@@ -157,6 +170,9 @@ async function watch(
       continue;
     }
     if (stragglers.length === 0 && lookReady(states)) return true;
+    const missingPasswords = refuseMissingPasswords(database, stragglers);
+    if (missingPasswords !== undefined) return missingPasswords;
+
     if (isDue) checks.push(stragglers);
     const refusals = listLastingRefusals(checks);
     if (refusals.length > 0)
