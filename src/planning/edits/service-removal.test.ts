@@ -41,8 +41,12 @@ test('the removal of a MariaDB names the node with the newest data, and the file
   const [, place, steps] = remove(createDatabase({ product: 'MariaDB' }).cib).notes;
   assert.match(place, /^the newest data of shop are on n1,/);
   assert.match(steps, /delete \/var\/lib\/mysql\/pacemaker-copy.json and zz-pacemaker-replication.cnf /);
+});
 
-  assert.equal(remove(createDatabase({ product: 'PostgreSQL' }).cib).notes.length, 1);
+test('the removal of a PostgreSQL names the file that keeps it a standby', () => {
+  const [, place, steps] = remove(createDatabase({ product: 'PostgreSQL' }).cib).notes;
+  assert.match(place, /^the newest data of shop are on n1, and a PostgreSQL/);
+  assert.match(steps, /delete \S+\/standby.signal, /);
 });
 
 for (const [title, statement, kept] of [

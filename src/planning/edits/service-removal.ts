@@ -28,7 +28,7 @@ import { attribute, idOf, walk, type XmlElement } from '../../core/xml/element.t
 import { readApplyRecord } from '../apply/record.ts';
 import { listActions, listDeletedResources, planStops } from '../base/deletion-stops.ts';
 import { listClientServices } from '../services/service-list.ts';
-import { describePlainMariadb } from './plain-mariadb.ts';
+import { describePlainDatabase } from './plain-database.ts';
 
 export interface Removal {
   readonly cib: XmlElement;
@@ -83,7 +83,7 @@ export function planRemoval(input: ScheduleInput, id: string): Removal | Failure
   const record = readApplyRecord(cib);
   const isInFile = deleted.some(key => record.has(key));
   const warnings = [...keepers].map(([part, keeper]) => `${part} stays, because ${keeper} uses it`);
-  const notes = [describeHosts(status, tops), ...describePlainMariadb(status, id)];
+  const notes = [describeHosts(status, tops), ...describePlainDatabase(status, id)];
   if (isInFile)
     warnings.push(
       `the file of the last "crm apply" has ${id}: take it out there, or the next "crm apply" brings it back`,
