@@ -15,7 +15,7 @@ const SHARED_SERVICES = [
   { names: ['database'], pages: ['postgresql', 'resources'] },
   // A database keeps its address when it changes from pgsqlms to the other agent.
   { names: ['10.77.0.100'], pages: ['postgresql', 'replicated-database', 'postgresql-changes'] },
-  // A major upgrade sets the database up again.
+  // A major upgrade and a restore set the database up again.
   {
     names: [
       'postgresql',
@@ -24,7 +24,7 @@ const SHARED_SERVICES = [
       'postgresql-address-with-primary',
       'postgresql-address-after-promotion',
     ],
-    pages: ['replicated-database', 'postgresql-changes'],
+    pages: ['replicated-database', 'postgresql-changes', 'drills-and-backup'],
   },
 ];
 
