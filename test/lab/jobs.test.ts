@@ -153,6 +153,11 @@ async function restartAllHosts(site: Site): Promise<void> {
   await hosts.control('boot', ...hosts.names);
   await site.awaitLine('end');
   await site.cluster.waitUntilOnline();
+
+  // After a start of the cluster, the record lags some seconds behind the status.
+  await waitUntil('the record has the missed runs', async () =>
+    (await site.listEvents('missed')).some(({ to }) => to >= bootAt),
+  );
 }
 
 async function checkLedger(site: Site): Promise<string> {
