@@ -9,12 +9,13 @@ const CACHE = join(import.meta.dirname, '..', '..', 'node_modules/.cache/guests'
 
 /** The release of Debian. */
 const SUITE = process.env.GUEST_SUITE ?? 'bookworm';
+const FENCING_LIBRARY = SUITE === 'bookworm' ? 'libstonithd26' : 'libstonithd56';
 
 const SYSTEM = [
   'systemd systemd-sysv udev dbus kmod procps psmisc iproute2 iputils-ping iputils-arping openssh-server curl',
   'linux-image-amd64 initramfs-tools libatomic1',
   'corosync pacemaker-common resource-agents sbd drbd-utils ipvsadm ldirectord mariadb-server mariadb-backup nginx-light',
-  'dlm-controld libstonithd26 gfs2-utils libgnutls30 lvm2 nfs-kernel-server postgresql nftables',
+  `dlm-controld ${FENCING_LIBRARY} gfs2-utils libgnutls30 lvm2 nfs-kernel-server postgresql nftables`,
   'selinux-policy-default policycoreutils selinux-utils',
 ];
 
