@@ -17,7 +17,7 @@ import { getServiceId } from '../status/healing-settings.ts';
 import { endsWithFailure } from '../status/history/doubts.ts';
 import { listLeaves } from './copies.ts';
 import { findAwaitedTicket } from './tickets.ts';
-import { listPrimitiveIds, listTies, type Part, toPrimary, traceDependents } from './ties.ts';
+import { indexResources, listPrimitiveIds, listTies, type Part, toPrimary, traceDependents } from './ties.ts';
 
 /**
  * An inactive resource that is only in a history. A clone has such an instance beyond `clone-max` for each further node
@@ -87,6 +87,21 @@ export function isInSpareReplica(resource: ResourceStatus): boolean {
       ![container, child, ip, remote].includes(resource) && isActive(child, 'any'),
   );
 }
+
+/** A later member with `critical=false`, in a group without that value. The members before it are meant to continue without it. */
+export const isOptionalMember = (resource: ResourceStatus): boolean =>
+  !resource.flags.critical &&
+  resource.parent?.kind === 'group' &&
+  resource.parent.flags.critical &&
+  resource.parent.children[0] !== resource;
+
+/** Whether these are the ids of optional members, and of at least one. */
+export const areOptionalMembers = (status: ClusterStatus, ids: readonly string[]): boolean =>
+  ids.length > 0 &&
+  ids.every(id => {
+    const resource = indexResources(status).get(id);
+    return resource !== undefined && isOptionalMember(resource);
+  });
 
 export interface MissingMember {
   readonly member: ResourceStatus;

@@ -1,4 +1,6 @@
 /** The nodes on which each resource could run, now or after a failover. */
+import { isMeantToBeStopped, isOptionalMember } from '../../core/health/expectations.ts';
+import { findAwaitedTicket } from '../../core/health/tickets.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { INFINITY, MINUS_INFINITY } from '../../core/model/score.ts';
 import { addNeeds, hasCapacity } from '../../core/scheduler/assign/capacity.ts';
@@ -35,7 +37,7 @@ export function findPlaces(cluster: Cluster): Places {
     isChanged = dependencies.filter(({ nodes, colocation }) => restrict(nodes, colocation, sets)).length > 0;
   const places = new Map<string, Set<string>>();
   for (const resource of resources) {
-    const names = listNodes(resource, sets).map(node => getHost(node).name);
+    const names = listNodes(resource, sets, listMovingMembers).map(node => getHost(node).name);
     for (const id of [resource.id, stripInstanceNumber(resource.id)])
       places.set(id, new Set([...(places.get(id) ?? []), ...names]));
   }
@@ -93,13 +95,32 @@ function isAllowed(resource: Resource, node: Node): boolean {
   return listOwnScores(resource, node).reduce((sum, score) => sum + score, 0) >= 0;
 }
 
-/** A group needs all its members; a clone or bundle needs one instance. */
-function listNodes(resource: Resource, sets: NodeSets): readonly Node[] {
+/** The member will not run, and its group is meant to do without it. */
+const isLeftOut = ({ assignedNode, cluster, status }: Resource): boolean =>
+  assignedNode === undefined &&
+  (isOptionalMember(status) ||
+    isMeantToBeStopped(cluster.status, status) ||
+    findAwaitedTicket(cluster.status, status) !== undefined);
+
+/** A member that is left out takes the later ones along. A group that is stopped as a whole would start with all of them. */
+function listMovingMembers({ children }: Resource): readonly Resource[] {
+  const end = children.findIndex(isLeftOut);
+  return end > 0 ? children.filter((member, i) => i < end || member.assignedNode !== undefined) : children;
+}
+
+/** A group needs each member that `listMembers` returns; a clone or bundle needs one instance. */
+function listNodes(
+  resource: Resource,
+  sets: NodeSets,
+  listMembers: (group: Resource) => readonly Resource[],
+): readonly Node[] {
   if (resource.kind === 'primitive') return [...(sets.get(resource) ?? [])];
-  const parts = resource.bundle?.replicas.map(({ container }) => container) ?? resource.children;
-  const lists = parts.map(part => listNodes(part, sets));
+  const isGroup = resource.kind === 'group';
+  const containers = resource.bundle?.replicas.map(({ container }) => container);
+  const parts = isGroup ? listMembers(resource) : (containers ?? resource.children);
+  const lists = parts.map(part => listNodes(part, sets, listMembers));
   const nodes = [...new Set(lists.flat())];
-  return resource.kind === 'group' ? nodes.filter(node => lists.every(list => list.includes(node))) : nodes;
+  return isGroup ? nodes.filter(node => lists.every(list => list.includes(node))) : nodes;
 }
 
 /** Deletes the nodes at which the primary of the colocation cannot be. Returns whether there was one. */
@@ -109,8 +130,9 @@ function restrict(
   sets: NodeSets,
 ): boolean {
   const readValue = ({ attributes }: Node) => attributes.get(attribute)?.toLowerCase();
+  // A resource that must run with a group needs all its members.
   const values = new Set(
-    listNodes(primary, sets)
+    listNodes(primary, sets, ({ children }) => children)
       .filter(node => primaryRole !== 'Promoted' || !isPromotionBanned(primary, node))
       .flatMap(node => [readValue(node), readValue(getHost(node))]),
   );

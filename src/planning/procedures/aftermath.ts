@@ -1,5 +1,6 @@
 /** After a failure or an interruption, each procedure ends a standby that keeps a service down, and reports its remaining changes. */
 import { mayOutlastStop } from '../../core/health/copies.ts';
+import { areOptionalMembers } from '../../core/health/expectations.ts';
 import {
   awaitsProbe,
   hasPendingChange,
@@ -129,11 +130,13 @@ export function listDownServices(status: ClusterStatus, census: Census): readonl
   });
   const others = [...states.values()]
     .filter(({ id }) => Object.hasOwn(census, id) && !outages.some(outage => outage.id === id))
-    .flatMap(({ id, state }) => {
+    .flatMap(({ id, state, parts }) => {
       // The state outlasts a move to a good host by a minute.
       if (state === 'unstable' && runsWhereItFailed(status, id))
         return { id, text: `${id} is down again and again: it fails soon after its start` };
-      return state === 'down' ? { id, text: `${id} is down` } : [];
+      if (state !== 'down') return [];
+      const isServed = areOptionalMembers(status, parts);
+      return { id, text: isServed ? `${id} runs without ${formatNames(parts)}` : `${id} is down` };
     });
   return [...outages, ...others];
 }

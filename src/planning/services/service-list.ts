@@ -4,6 +4,7 @@ import { nameCopyAttributes, parseState } from '../../core/cib/copy-attributes.t
 import { listServiceParts, type ServiceParts } from '../../core/cib/service-parts.ts';
 import { listLeaves } from '../../core/health/copies.ts';
 import { hasCopyState } from '../../core/health/databases.ts';
+import { areOptionalMembers } from '../../core/health/expectations.ts';
 import type { ServiceState } from '../../core/health/service-states.ts';
 import type { TimeZone } from '../../core/model/calendar.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
@@ -22,6 +23,8 @@ export interface ServiceSummary {
   readonly serves: boolean | null;
   /** The nodes at which clients reach it. */
   readonly nodes: readonly string[];
+  /** Empty unless it is `down` only for the lack of these members with `critical=false`. The other members work on its `nodes`. */
+  readonly missingOptional: readonly string[];
   readonly hasPrimary: boolean;
   /** Otherwise the cluster does not recover it, and its state can be outdated. */
   readonly isManaged: boolean;
@@ -79,11 +82,13 @@ function summarizeService(status: ClusterStatus, parts: ServiceParts, facts: Ser
 
   const main = status.resourceById.get(id);
   const isManaged = main !== undefined && listLeaves(main).every(({ flags }) => flags.managed);
+  const lacksOnlyOptional = state === 'down' && areOptionalMembers(status, facts.missing);
   return {
     id,
     state,
     serves: isKnown ? !fails : null,
     nodes: fails ? nodes : nodes.filter(node => (isKnown ? !isUnproven(node) : !failsOn(node))),
+    missingOptional: lacksOnlyOptional ? facts.missing : [],
     hasPrimary: listNodes('primary').length > 0,
     isManaged,
     addresses: addresses.map(({ address }) => address),
@@ -120,11 +125,21 @@ function nameState({ id, state, serves, hasPrimary, jobs }: ServiceSummary): str
   return serves ? 'serves' : STATE_WORDS.running;
 }
 
+/** `serves on node2`, `down`, `serves on node2 (cache down)`. */
+function formatStateAndPlace(service: ServiceSummary): string {
+  const { state, nodes, missingOptional } = service;
+  if (nodes.length === 0) return nameState(service);
+
+  const place = `on ${nodes.join(', ')}`;
+  if (missingOptional.length > 0)
+    return `${nameState({ ...service, state: 'running' })} ${place} (${missingOptional.join(', ')} down)`;
+  return state === 'running' || state === 'unstable' ? `${nameState(service)} ${place}` : nameState(service);
+}
+
 function formatCells(service: ServiceSummary, timeZone: TimeZone): readonly string[] {
-  const { id, state, nodes, isManaged, addresses, spares } = service;
-  const hasPlace = nodes.length > 0 && (state === 'running' || state === 'unstable');
+  const { id, isManaged, addresses, spares } = service;
   const byRole = [...Map.groupBy(spares, ({ role }) => role)];
-  const summary = hasPlace ? `${nameState(service)} on ${nodes.join(', ')}` : nameState(service);
+  const summary = formatStateAndPlace(service);
   return [
     id,
     isManaged ? summary : `${summary} (unmanaged)`,

@@ -1,7 +1,7 @@
 /** Whether each node has a service, or could take it over. "Ready" needs a check of the host that has seen the service. */
 
 import { isWorkingCopy, listLeaves } from '../../core/health/copies.ts';
-import { isServing } from '../../core/health/expectations.ts';
+import { isOptionalMember, isServing } from '../../core/health/expectations.ts';
 import {
   digestService,
   listCurrentChecks,
@@ -57,7 +57,7 @@ export const judgeReadiness = (
       ...(judgeActiveNode(status, tops[0], node) ?? judgeSpareNode(status, { tops, places }, node)),
     }));
 
-/** Absent unless the whole resource works on the node. */
+/** Absent unless the whole resource works on the node, apart from its optional members. */
 function judgeActiveNode(
   status: ClusterStatus,
   main: ResourceStatus | undefined,
@@ -69,7 +69,8 @@ function judgeActiveNode(
   const copies = supply?.copies.filter(copy => isWorkingCopy(copy) && isHere(copy.node)) ?? [];
   if (supply === undefined || copies.length === 0) return undefined;
 
-  const gap = findGap(supply, copy => copies.includes(copy));
+  const needed = supply.needed.filter(leaf => !isOptionalMember(leaf));
+  const gap = findGap({ ...supply, needed }, copy => copies.includes(copy) && needed.includes(copy.resource));
   if (gap === undefined) return { verdict: supply.needsPrimary ? 'primary' : 'runs' };
   // The other instances of a unique clone are on other nodes.
   if (!gap.lacksPrimary) return supply.top.clone && supply.top.flags.unique ? { verdict: 'runs' } : undefined;

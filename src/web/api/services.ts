@@ -29,6 +29,9 @@ const SERVICE = z.strictObject({
   state: z.enum(SERVICE_STATES),
   serves: z.boolean().nullable().describe('By its URL check; null without one, and before its first result'),
   nodes: NAMES.describe('The nodes at which clients reach it'),
+  missingOptional: NAMES.describe(
+    'Empty unless it is down only for the lack of these members with critical=false',
+  ),
   hasPrimary: z.boolean(),
   isManaged: z.boolean().describe('Otherwise the cluster does not recover it, and its state can be outdated'),
   addresses: NAMES,
