@@ -9,14 +9,16 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { EMPTY_RECORD, mergeEvents } from '../core/events/record.ts';
 import type { EventsRequest, User } from '../core/messages/client.ts';
-import { decodeEvents } from '../core/messages/recorder.ts';
+import { decodeEvents, decodeWaitingEvents } from '../core/messages/recorder.ts';
 import { decodeVersioned } from '../core/messages/versioned.ts';
 import { listInterruptions } from '../core/rehearsal/interruptions.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { JournalEntry } from '../planning/history/history-entries.ts';
 import { Journal } from '../planning/history/journal.ts';
+import { listChanges, type RecordedChange } from '../planning/procedures/undo.ts';
 import { BlockingQueue, diskOf } from '../system/blocking-queue.ts';
 import type { Cluster } from './cluster.ts';
 import { printError } from './output.ts';
@@ -67,6 +69,14 @@ export class History extends EventEmitter<{ request: [line: string] }> {
       { kind: 'events', operation: 'add-request', ...request, text: toText(text), details: toText(details) },
       user,
     );
+  }
+
+  /** The changes of administrators. The journal gets a change a moment late, and a client reads its own one at once. */
+  async queryChanges(): Promise<readonly RecordedChange[]> {
+    const reply = await this.#cluster.query({ kind: 'events', operation: 'query' });
+    const known = [...this.journal.events, ...decodeEvents(reply)];
+    const events = [...mergeEvents(EMPTY_RECORD, known).record.events, ...decodeWaitingEvents(reply)];
+    return listChanges(events).filter(({ isByAdministrator }) => isByAdministrator);
   }
 
   /** The CIB before a transition. It has the secrets: without them, a replay would restart their resources. */

@@ -10,13 +10,14 @@ import { EMPTY_RECORD, mergeEvents } from '../../core/events/record.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import { describeIncident, findNode } from '../../core/events/story.ts';
 import { parseEventFile } from '../../core/messages/event-file.ts';
-import { decodeEvents } from '../../core/messages/recorder.ts';
+import { decodeEvents, decodeWaitingEvents } from '../../core/messages/recorder.ts';
 import type { Session } from '../session/session.ts';
 import type { Chronicle } from './story.ts';
 
+/** With the events that wait for their message: a script reads its own change at once. */
 export async function queryRecord(session: Session): Promise<readonly ClusterEvent[] | Failure> {
   const reply = await session.request({ kind: 'events', operation: 'query' });
-  if (reply.ok) return decodeEvents(reply.output);
+  if (reply.ok) return [...decodeEvents(reply.output), ...decodeWaitingEvents(reply.output)];
   const remedies = {
     'not-connected': '; ask another node, or read a report with "history source FILE"',
     invalid: '; pacemakerd of this node may be from a release without a record of events',

@@ -75,3 +75,17 @@ test('the deletion of a user, and its undo, leave the resource with that name', 
   assert.equal((await crm('configure undo')).status, 0);
   assert.equal(readConfiguration(), before);
 });
+
+for (const node of ['a', 'b', 'c'])
+  test(`the change that was just made on ${node} is the last one, for the list and for an undo`, async context => {
+    const bench = createProcedureBench(context, define('fake=0'));
+    bench.node = node;
+    for (const value of [1, 2]) {
+      assert.equal((await bench.crm(`resource param mail set fake ${value}`)).status, 0);
+      const { output } = await bench.crm('configure changes 1');
+      assert.match(output, new RegExp(`set fake=${value} for mail\\n$`));
+    }
+
+    assert.equal((await bench.crm('configure undo')).status, 0);
+    assert.match(bench.readConfiguration(), /fake=1/);
+  });

@@ -6,7 +6,6 @@ import type { ClusterEvent } from '../../core/events/event.ts';
 import { EMPTY_RECORD, mergeEvents } from '../../core/events/record.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { listChanges, type RecordedChange } from '../procedures/undo.ts';
 import { type JournalEntry, listEntries } from './history-entries.ts';
 import { type IncidentSummary, summarizeIncidents } from './incident-summaries.ts';
 
@@ -51,11 +50,6 @@ export class Journal {
   get incidents(): readonly IncidentSummary[] {
     this.#incidents ??= summarizeIncidents(this.#record.events);
     return this.#incidents;
-  }
-
-  /** The changes of administrators. */
-  get changes(): readonly RecordedChange[] {
-    return listChanges(this.#record.events).filter(({ isByAdministrator }) => isByAdministrator);
   }
 
   /** The last duration of each successful operation. */

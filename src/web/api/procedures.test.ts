@@ -39,6 +39,12 @@ test('a switchover and a drain have a plan, run without the client, and leave no
   assert.deepEqual(findNodes(server, 'res-Backup'), []);
 });
 
+test('the list of changes has the change that was just made', async context => {
+  const { call } = await startServer(context);
+  await call('POST resources/res-Mail/stop');
+  assert.match((await call('GET changes')).body.at(-1).summaries.join(), /target-role=Stopped/);
+});
+
 test('an undo takes one change back, and keeps a later change of the same resource; a reader may not', async context => {
   const { call, settle } = await startServer(context);
   for (const verb of ['stop', 'unmanage']) {

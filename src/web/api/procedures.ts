@@ -183,9 +183,9 @@ const CHANGE_RECORD = z.strictObject({
   differences: DIFFERENCES.describe('Empty if the change was too large for the record'),
 });
 
-function listChanges(caller: Caller) {
+function queryChanges(caller: Caller) {
   readWholeState(caller);
-  return caller.history.journal.changes;
+  return caller.history.queryChanges();
 }
 
 const UNDO_ROUTES = [
@@ -194,8 +194,8 @@ const UNDO_ROUTES = [
     path: '/changes',
     summary: 'The changes of the configuration by administrators, the oldest first',
     reply: z.array(CHANGE_RECORD),
-    handle: caller =>
-      listChanges(caller).map(({ id, time, user, client, node, summaries, differences }) => ({
+    handle: async caller =>
+      (await queryChanges(caller)).map(({ id, time, user, client, node, summaries, differences }) => ({
         ...{ id, time: new Date(time).toISOString(), user, client, node },
         ...{ summaries, differences },
       })),
@@ -206,9 +206,9 @@ const UNDO_ROUTES = [
     summary: 'Take a change back. Later changes and the notes of agents stay',
     parameters: COMMIT_OPTIONS.extend({ id: NAME }),
     reply: COMMIT,
-    handle: (caller, { id, ...options }) => {
-      const { differences } =
-        listChanges(caller).findLast(other => other.id === id) ?? reportMissing(`change ${id}`);
+    handle: async (caller, { id, ...options }) => {
+      const changes = await queryChanges(caller);
+      const { differences } = changes.findLast(other => other.id === id) ?? reportMissing(`change ${id}`);
       return commitChange(caller, { undo: differences }, options);
     },
   }),

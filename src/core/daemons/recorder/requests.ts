@@ -3,10 +3,10 @@
 import { mayWriteAnything } from '../../cib/access/permissions.ts';
 import { selectReadablePart } from '../../cib/access/read-access.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
-import type { EventOfKind } from '../../events/event.ts';
+import type { ClusterEvent, EventOfKind } from '../../events/event.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, EventsRequest } from '../../messages/client.ts';
 import { encodeEvents, hideInEvent } from '../../messages/recorder.ts';
-import { withAttribute } from '../../xml/element.ts';
+import { withAttribute, withChildren, type XmlElement } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
 import { reportFact, type Turn, toPrintableLine } from './state.ts';
@@ -37,13 +37,20 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   // The output of an agent can have any secret. It is for users who may configure resources, and can thus run programs as root.
   const seesOutputs = canWriteSection(cib, 'resources', user, hostNow(turn.env));
   const { from = 0 } = body;
-  const requested = record.events.filter(({ order }) => order >= from);
-  const events = seesOutputs ? requested : requested.filter(({ kind }) => kind !== 'output').map(hideInEvent);
+  const encodeVisible = (events: readonly ClusterEvent[]): XmlElement => {
+    const requested = events.filter(({ order }) => order >= from);
+    return encodeEvents(
+      seesOutputs ? requested : requested.filter(({ kind }) => kind !== 'output').map(hideInEvent),
+    );
+  };
 
-  // The reply lacks the events of the outbox.
+  // The events of the outbox are in a child element, because their orders are not final.
+  const waiting = outbox?.events ?? [];
+  const output = withChildren(encodeVisible(record.events), [encodeVisible(waiting)]);
+
   // The DC adds these two kinds after its work, and a client that reports a downtime need not wait for them.
-  const isComplete = (outbox?.events ?? []).every(({ kind }) => kind === 'input' || kind === 'settled');
-  return { ok: true, output: withAttribute(encodeEvents(events), 'complete', String(isComplete)) };
+  const isComplete = waiting.every(({ kind }) => kind === 'input' || kind === 'settled');
+  return { ok: true, output: withAttribute(output, 'complete', String(isComplete)) };
 }
 
 function reportRequest(
