@@ -197,6 +197,18 @@ test('after the timeout the request is withdrawn, and the resource starts again'
   assert.doesNotMatch(bench.resources, /cli-restart/);
 });
 
+test('a restart that does not end names the starts that have failed', async () => {
+  const bench = new Bench('location only-n2 site rule -inf: #uname ne n2');
+  const { world } = bench.cluster;
+  world.agentBehaviour = ({ service }) => ({
+    ...world.settings.agents,
+    startFailureShare: service === 'web' ? 1 : 0,
+  });
+  const { exit, text } = await bench.run('--restart -r web --timeout 5s');
+  assert.equal(exit, 'timeout');
+  assert.match(text, /remaining\n \* web\nThe start of web on n2 returned 'error'.*\n.*Timeout occurred\n$/);
+});
+
 test('--fail restarts the named instance of a unique clone', async () => {
   const bench = new Bench();
   const [node] = bench.findNodes('worker:1');

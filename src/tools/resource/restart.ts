@@ -9,7 +9,8 @@ import {
 } from '../../core/cib/restart-request.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { findResourceHistory } from '../../core/operation-history/node-history.ts';
-import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { formatOutcome } from '../../core/report/status/operation-text.ts';
+import type { ClusterStatus, FailedOperation, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { operationError, ToolError } from '../shared/tool.ts';
@@ -47,12 +48,16 @@ export async function restartResource(context: CommandContext): Promise<ExitCode
   };
   const hasStopped = await awaitRestartStop(client, target);
   if (!hasStopped || hasUntouchedInstance(status, await readStatus(context), widened))
-    throw createTimeout(`shutdown of ${widened.resource}`, [widened.resource]);
+    throw createTimeout(
+      `shutdown of ${widened.resource}`,
+      [widened.resource],
+      await describeNewFailures(context),
+    );
   printResources(context, 'start again', affected);
   const requireStarts = async (): Promise<ExitCode> => {
     const missing = await awaitStarts(context, { affected, deadline });
-    if (missing.length > 0) throw createTimeout(`restart of ${widened.resource}`, missing);
-    return 'ok';
+    if (missing.length === 0) return 'ok';
+    throw createTimeout(`restart of ${widened.resource}`, missing, await describeNewFailures(context));
   };
   await requireStarts();
   await waitUntilIdle(context, deadline);
@@ -100,11 +105,24 @@ function printResources({ report }: CommandContext, verb: string, ids: readonly 
   report.line(`Waiting for ${ids.length} resources to ${verb}:${formatList(ids)}`);
 }
 
-const createTimeout = (subject: string, ids: readonly string[]): ToolError =>
-  new ToolError(
-    'timeout',
-    `Could not complete ${subject}, ${ids.length} resources remaining${formatList(ids)}\n${operationError('timeout').message}`,
-  );
+function createTimeout(subject: string, ids: readonly string[], failures: readonly string[]): ToolError {
+  const remaining = `Could not complete ${subject}, ${ids.length} resources remaining${formatList(ids)}`;
+  return new ToolError('timeout', [remaining, ...failures, operationError('timeout').message].join('\n'));
+}
+
+/** A sentence for each operation that has failed since the begin of the command. */
+async function describeNewFailures(context: CommandContext): Promise<readonly string[]> {
+  const identify = ({ node, record }: FailedOperation): string =>
+    `${node.name} ${record.operationKey} ${record.call}`;
+  const known = new Set(context.status.failures.map(identify));
+  const { failures } = await readStatus(context);
+  return failures
+    .filter(failure => !known.has(identify(failure)))
+    .map(
+      ({ resource, node, record }) =>
+        `The ${record.operation} of ${resource} on ${node.name} ${formatOutcome(record)}`,
+    );
+}
 
 /** Whether an instance is still active without a new start, because the cluster could not stop it. */
 function hasUntouchedInstance(before: ClusterStatus, after: ClusterStatus, target: RestartTarget): boolean {
