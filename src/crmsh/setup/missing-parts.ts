@@ -46,7 +46,8 @@ export function printMissingParts(
   lines.push(
     '',
     'Services, for example an address that moves between the nodes:',
-    '  crm configure primitive first-ip ocf:heartbeat:IPaddr2 ip=ADDRESS op monitor interval=10s',
+    '  crm script run virtual-ip id=first-ip ip=ADDRESS',
+    '  "crm script list" lists all recipes.',
   );
   session.writeLine(lines.join('\n'));
   return true;

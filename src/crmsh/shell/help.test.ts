@@ -17,6 +17,8 @@ test('the help names its topics, and finds them in each level', async context =>
     ['help rule', 'rules: '],
     ['configure help sets', 'sets: '],
     ['help configure rules', 'rules: '],
+    ['help undo', 'configure undo: take a committed change back'],
+    ['help modgroup', 'configure modgroup: '],
     ['configure help set', 'set: change the value'],
   ]) {
     assert.ok(await crm(...line.split(' ')), line);

@@ -20,7 +20,8 @@ export async function printHelp(
       session.write(`${name}: ${page.summary}\n\n${page.text}\n`);
       return true;
     }
-    if (match.kind === 'none') return session.error(`no help for "${topic}"; "help" lists the commands`);
+    if (match.kind === 'none' && level.name === ROOT) return printHelpOfAnyLevel(session, topic);
+    if (match.kind === 'none') return reportNoHelp(session, topic);
     if (match.kind === 'command') {
       session.write(formatCommandHelp(match.name, match.command));
       return true;
@@ -28,6 +29,22 @@ export async function printHelp(
     level = await loadLevel(match.name);
   }
   session.write(formatLevelHelp(level));
+  return true;
+}
+
+const reportNoHelp = (session: Session, topic: string): false =>
+  session.error(`no help for "${topic}"; "help" lists the commands`);
+
+/** A reader knows the name of a command, such as `undo`, and not its level. Several levels can have it. */
+async function printHelpOfAnyLevel(session: Session, name: string): Promise<boolean> {
+  const levels = await Promise.all(Object.keys(LEVELS).map(loadLevel));
+  const texts = levels.flatMap(level => {
+    const command = lookUp(level.commands, name);
+    return command === undefined ? [] : formatCommandHelp(`${level.name} ${name}`, command);
+  });
+  if (texts.length === 0) return reportNoHelp(session, name);
+
+  session.write(texts.join('\n'));
   return true;
 }
 

@@ -39,6 +39,7 @@ for (const [reason, situation] of [
   ['web does not run afterwards', { text: ONLY_ON_B, mayStop: ['db'] }],
   ['there is no service wbe', { mayStop: ['wbe'] }],
   ['power is no service of an agent', { ...SERVICE, subject: 'power' }],
+  ['a drill kills one primitive of db: name one of store$', { ...SERVICE, subject: 'db' }],
   ['store has no monitor', { ...SERVICE, subject: 'store', node: 'a' }],
   ['web is not managed', { ...SERVICE, text: 'rsc_defaults is-managed=false' }],
   ['web has a failure', { ...SERVICE, faults: { failedResources: ['web@b'] } }],

@@ -119,7 +119,7 @@ export const APPLICATION: Recipe = {
       noteInForm:
         'after failed starts on all nodes, it stays stopped until you clear the failure. If it has no data, and may start at any moment on any node, go back, and set “Retry after failed starts” under “More settings”.',
       noteWithoutValue:
-        'after failed starts on all nodes, {id} stays stopped until "crm resource cleanup {id}". If it has no data, and may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
+        'after failed starts on all nodes, {id} stays stopped until you type the command that "crm cluster health" names. If it has no data, and may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
     },
     'check-url': {
       ...optional(

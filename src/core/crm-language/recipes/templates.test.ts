@@ -144,7 +144,7 @@ test('an application without self-heal gets one line with a command that declare
   assert.ok(await run('id=a', 'unit=a', 'ip=192.0.2.1', 'self-heal=false'));
   assert.doesNotMatch(takeErrors(), /stays stopped/);
   assert.ok(await run('id=b', 'unit=b', 'ip=192.0.2.2'));
-  const [, command] = /^INFO: .* b stays stopped until "crm resource cleanup b"\..*: crm (.*)$/m.exec(
+  const [, command] = /^INFO: .* b stays stopped until .*"crm cluster health" names\..*: crm (.*)$/m.exec(
     takeErrors(),
   );
   assert.ok(await crm(...command.split(' ')), takeErrors());

@@ -5,6 +5,7 @@ import { type Failure, failWith, isExpectedFailure } from '../../../core/base/fa
 import { nameCopyAttributes } from '../../../core/cib/copy-attributes.ts';
 import type { DrillKind } from '../../../core/events/drills.ts';
 import type { ClusterEvent, EventOfKind } from '../../../core/events/event.ts';
+import { listLeaves } from '../../../core/health/copies.ts';
 import { isCopy, listWithdrawnScores } from '../../../core/health/databases.ts';
 import { findMonitorInterval } from '../../../core/health/recommendations.ts';
 import { listUnfenceableNodes } from '../../../core/health/unfenceable-nodes.ts';
@@ -141,8 +142,12 @@ function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRe
     part => part.id === subject || getDisplayId(part) === subject,
   );
   if (named.length === 0) return failWith(`there is no resource ${subject}`);
-  if (named.some(({ kind, flags }) => kind !== 'primitive' || flags.fenceDevice || flags.remoteConnection))
-    return failWith(`${subject} is no service of an agent: name a primitive, such as a member of a group`);
+  if (named.some(({ kind }) => kind !== 'primitive')) {
+    const primitives = [...new Set(named.flatMap(listLeaves).map(getDisplayId))];
+    return failWith(`a drill kills one primitive of ${subject}: name one of ${primitives.join(', ')}`);
+  }
+  if (named.some(({ flags }) => flags.fenceDevice || flags.remoteConnection))
+    return failWith(`${subject} is no service of an agent: name another primitive`);
   const active = named.filter(
     ({ activeOn: [host] }) => host !== undefined && (node ?? host.name) === host.name,
   );
