@@ -81,7 +81,7 @@ test('a drill that is unsafe, unclear or not confirmed causes no fault', async c
   const refusals = {
     'drill service web': /not confirmed/,
     'drill service blind -y': /has no monitor/,
-    'drill service db -y': /name a primitive/,
+    'drill service db -y': /one primitive of db: name one of store/,
     'drill service web c -y': /does not run on c/,
     'drill fence b -y': /local does not run afterwards; --may-stop/,
     'drill fence z -y': /no node z/,
