@@ -156,12 +156,18 @@ testOnHosts(
   [DATA, '/usr/bin/pgbackrest'],
 );
 
+/**
+ * PostgreSQL 17.12 gives each new column the option `pg_attver`, which 18.6 refuses. `POSTGRESQL_BINDIR` can be that much older than Debian's
+ * package, so the table becomes like one of an earlier minor release.
+ */
+const DROP_COLUMN_VERSIONS = "UPDATE pg_attribute SET attoptions = NULL WHERE attrelid = 'orders'::regclass";
+
 /** `pg_upgradecluster` of Debian 13 demands the packages of the new version. Empty ones stand for the programs of `POSTGRESQL_BINDIR`. */
 async function registerPackages(hosts: Hosts, version: string): Promise<void> {
   for (const name of [`postgresql-${version}`, `postgresql-client-${version}`]) {
     await hosts.writeFile(
       `/root/${name}/DEBIAN/control`,
-      `Package: ${name}\nVersion: 1\nArchitecture: all\n`,
+      `Package: ${name}\nVersion: 1\nArchitecture: all\nMaintainer: lab\nDescription: empty\n`,
     );
     await hosts.executeOnAll(
       `dpkg -s ${name} || { dpkg-deb --build /root/${name} && dpkg -i /root/${name}.deb; }`,
@@ -176,6 +182,7 @@ testOnHosts(
     const site = await createSite(hosts);
     await site.follow('operating/replicated-database.md', 'crm_mon');
     await site.client.start();
+    await site.run('node1', `${AS_POSTGRES} psql shop -c "${DROP_COLUMN_VERSIONS}"`);
     await hosts.executeOnAll("echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config");
     const newVersion = await addVersion(hosts, POSTGRESQL_BINDIR);
     await registerPackages(hosts, newVersion);
