@@ -91,7 +91,10 @@ testOnHosts(
     assert.match(refusal, /node3 has the data of another database than node1/);
 
     const [{ commands }] = readParts('operating/drills-and-backup.md#restore-on-new-servers', hosts.names);
-    for (const command of commands) await site.run('node3', command);
+    for (const command of commands) {
+      if (!command.includes('takeover')) await site.run('node3', command);
+      else assert.match(await site.run('node3', `! ${command}`), /ERROR: .*password for the replication/);
+    }
 
     await site.run('node3', formatInsert(2));
     for (const node of hosts.names)
