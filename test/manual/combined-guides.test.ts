@@ -26,6 +26,16 @@ const SHARED_SERVICES = [
     ],
     pages: ['replicated-database', 'postgresql-changes', 'drills-and-backup'],
   },
+  {
+    names: [
+      'mariadb',
+      'mariadb-server',
+      'mariadb-address',
+      'mariadb-address-with-primary',
+      'mariadb-address-after-promotion',
+    ],
+    pages: ['mariadb', 'drills-and-backup'],
+  },
 ];
 
 const ID =
