@@ -52,7 +52,11 @@ ExecStart=udevadm trigger --action=add --subsystem-match=block
 /** Ends the command line of the kernel. The scripts of the initial RAM disk would start udev. */
 export const MOUNT_ROOT = `net.ifnames=0 rdinit=/bin/sh -- -c "${[
   'mount -t devtmpfs dev /dev',
+  // The modules of Debian 13 are compressed. `modprobe` reads in /sys that the kernel can unpack them.
+  'mkdir -p /sys',
+  'mount -t sysfs sys /sys',
   `modprobe -a ${BOOT_MODULES.join(' ')}`,
+  'umount /sys',
   'mount -t ext4 /dev/vda /root',
   'mount -o move /dev /root/dev',
   'exec run-init /root /sbin/init',
