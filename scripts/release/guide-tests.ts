@@ -4,9 +4,10 @@
 export const GUIDES_ON_HOSTS: readonly string[] = Object.values({
   start: 'guide installation adopt keepalived-guide',
   applications: 'own-application agents-manual shared-storage virtual-machines',
-  postgresql: 'postgresql-set-up postgresql-backups postgresql-upgrade database-manual',
-  otherDatabases: 'mariadb-guide galera-set-up redis-set-up',
-  operations: 'two-nodes-manual fencing-manual remote web git drill restore sudo',
+  databases: 'postgresql-backups postgresql-upgrade database-manual mariadb-guide',
+  // Both begin with the commands of these guides.
+  galeraAndRedis: 'restore git',
+  operations: 'two-nodes-manual fencing-manual remote web sudo',
 }).flatMap(names => names.split(' '));
 
 /** These need a kernel of their own, and are in `test/guests`. */
