@@ -73,7 +73,8 @@ testOnHosts(
     });
 
     await context.test('no command has tried the login of root', async () => {
-      const logs = await hosts.executeOnAll('journalctl --merge --identifier sshd --output cat');
+      // From OpenSSH 9.8 on, other programs than sshd log the logins.
+      const logs = await hosts.executeOnAll('journalctl --merge -t sshd -t sshd-session -t sshd-auth -o cat');
       assert.match(logs.join(), /Accepted publickey for alice/);
       assert.doesNotMatch(logs.join(), /user root|for root|ROOT LOGIN/);
     });
