@@ -13,7 +13,7 @@ const FENCING_LIBRARY = SUITE === 'bookworm' ? 'libstonithd26' : 'libstonithd56'
 
 const SYSTEM = [
   'systemd systemd-sysv udev dbus kmod procps psmisc iproute2 iputils-ping iputils-arping openssh-server curl',
-  'linux-image-amd64 initramfs-tools libatomic1',
+  'linux-image-amd64 initramfs-tools libatomic1 e2fsprogs',
   'corosync pacemaker-common resource-agents sbd drbd-utils ipvsadm ldirectord mariadb-server mariadb-backup nginx-light',
   `dlm-controld ${FENCING_LIBRARY} gfs2-utils libgnutls30 lvm2 nfs-kernel-server postgresql nftables`,
   'selinux-policy-default policycoreutils selinux-utils',
